@@ -1,10 +1,9 @@
 // A cluster on worker threads: one or more per broker, rings between them.
-import { randomBytes } from 'node:crypto'
 import { totalmem } from 'node:os'
 import { outlines } from '@actorlog/actors/outlines'
 import { uuidFromBytes } from '@actorlog/bytes'
 import { newDiskMemory } from '@actorlog/io-interfaces'
-import { nodeFiles } from '@actorlog/io-node'
+import { NodeRandom, nodeFiles } from '@actorlog/io-node'
 import { BATCH_BYTES_MAX } from '@actorlog/records'
 import { ThreadSystem } from '@actorlog/runtime'
 import type { WorkerThread } from '@actorlog/runtime/hire'
@@ -52,7 +51,7 @@ export async function startThreads(
 ): Promise<Cluster> {
   const found = findHomes(nodeFiles, options)
   const {
-    clusterId = options.clusterId ?? uuidFromBytes(randomBytes(16), 0),
+    clusterId = options.clusterId ?? uuidFromBytes(new NodeRandom().bytes(16), 0),
     homes,
     changed,
   } = found

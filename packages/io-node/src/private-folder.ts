@@ -1,6 +1,5 @@
 // Folders for secrets, such as the token of a cluster or the key of the local authority.
 
-import { spawnSync } from 'node:child_process'
 import { chmodSync, existsSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import process from 'node:process'
@@ -29,6 +28,8 @@ function restrictAccess(folder: string): void {
   const icacls = join(process.env['SystemRoot'] ?? 'C:\\Windows', 'System32', 'icacls.exe')
   const grants = ADMITTED.map((id) => `*${id}:(OI)(CI)F`)
   const words = [folder, '/inheritance:r', '/grant:r', ...grants]
+  // Loaded on demand: only Windows needs it.
+  const { spawnSync } = process.getBuiltinModule('node:child_process')
   if (spawnSync(icacls, words, { stdio: 'ignore', windowsHide: true }).status === 0) return
   process.emitWarning(`other users of this machine may be able to read the secrets in ${folder}`, {
     code: 'ACTORLOG_NOT_PRIVATE',

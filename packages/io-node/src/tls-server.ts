@@ -1,9 +1,9 @@
 // A TLS server that hands over only sockets whose handshake is complete, and whose certificate, if any, is trusted.
 
-import { constants, X509Certificate } from 'node:crypto'
+import type { X509Certificate } from 'node:crypto'
 import { createServer as createNetServer, type Socket as NetSocket, type Server } from 'node:net'
 import process from 'node:process'
-import { createServer, type SecureContextOptions, type TLSSocket } from 'node:tls'
+import type { SecureContextOptions, TLSSocket } from 'node:tls'
 import type { ListenerEvents, Peer, TlsServerOptions } from '@actorlog/io-interfaces'
 import { maySign } from './certificate-fields.ts'
 import { distinguishedName, earlierDistinguishedNames } from './distinguished-name.ts'
@@ -120,6 +120,9 @@ interface HandshakeEvents extends Pick<TlsServerEvents, 'secured'> {
 /** A server that does not listen: it is handed connections. Throws if the certificates cannot be used. */
 function handshakeServer(tls: TlsServerOptions, { refuse, secured }: HandshakeEvents): Server {
   const requestCert = tls.clientAuth !== 'none'
+  // Loaded on demand: they would cost every import of the library several milliseconds.
+  const { createServer } = process.getBuiltinModule('node:tls')
+  const { constants, X509Certificate } = process.getBuiltinModule('node:crypto')
   const server = createServer({
     ...secureContextOptions(tls),
     requestCert,
@@ -166,6 +169,7 @@ function chainOf(socket: TLSSocket): X509Certificate[] {
   const links = new Set<ReturnType<TLSSocket['getPeerCertificate']>>()
   let link = socket.getPeerCertificate(true)
   for (; link?.raw !== undefined && !links.has(link); link = link.issuerCertificate) links.add(link)
+  const { X509Certificate } = process.getBuiltinModule('node:crypto')
   return Array.from(links, ({ raw }) => new X509Certificate(raw))
 }
 

@@ -1,6 +1,5 @@
 // The client's side of SCRAM (RFC 5802). Like Kafka, it takes names and passwords as UTF-8 without SASLprep.
 
-import { createHash, createHmac, pbkdf2Sync, timingSafeEqual } from 'node:crypto'
 import type { Random } from '@actorlog/io-interfaces'
 import { ActorlogError } from '../errors.ts'
 import type { PasswordSasl, ScramMechanism } from './sasl-options.ts'
@@ -15,6 +14,9 @@ const hashes = {
   'SCRAM-SHA-512': { hash: 'sha512', bytes: 64 },
 } as const
 
+/** Loaded on demand: it would cost every client without SCRAM several milliseconds. */
+const nodeCrypto = (): typeof import('node:crypto') => process.getBuiltinModule('node:crypto')
+
 /** Sends one SASL message and resolves to the broker's. */
 export type SaslExchange = (message: string) => Promise<string>
 
@@ -26,7 +28,7 @@ export function saltedPassword(
   iterations: number,
 ): Uint8Array {
   const { hash, bytes } = hashes[mechanism]
-  return pbkdf2Sync(password, salt, iterations, bytes, hash)
+  return nodeCrypto().pbkdf2Sync(password, salt, iterations, bytes, hash)
 }
 
 /** Proves the password, and checks the broker's proof that it knows it too. */
@@ -36,6 +38,7 @@ export async function scram(
   random: Random,
   exchange: SaslExchange,
 ): Promise<void> {
+  const { createHash, createHmac, timingSafeEqual } = nodeCrypto()
   const { hash } = hashes[mechanism]
   const hmac = (key: Uint8Array, text: string): Buffer =>
     createHmac(hash, key).update(text).digest()
