@@ -2,7 +2,7 @@
 //
 //   code/       the modules as CommonJS chunks; each module is in one of them, so each class exists once per thread
 //   NAME.js     one for each export of the package, for `require`, with NAME.mjs for `import`
-//   NAME.js     one for each module that is run by its URL; it loads the chunks with V8's cached code
+//   NAME.js     one for each module that is run by its URL; like an export, it loads the chunks with V8's cached code
 //   PACKAGE/    one for each package of native-packages.mjs
 //   build.json  the hash of the code and the packages that it needs, for the copy that `start` runs from
 //   THIRD-PARTY-LICENSES    those of the packages that are compiled in
@@ -30,6 +30,13 @@ import {
 /** In a user's bundle in the format of ES modules, the chunks would fail at their first `require` or `__filename`. */
 const BUNDLE_CHECK =
   "if (typeof __filename !== 'string') throw new Error('actorlog cannot be part of this bundle. Leave it outside (esbuild: --external:actorlog), and install it beside the bundle.')"
+
+/**
+ * Whether Node's own `require` has loaded an export. Only then may our loader take over. Jest, Vitest's `vmThreads` and
+ * bundlers make their own `module`, and must see each `require`. So does Bun. Deno is faster with its own cache.
+ */
+const IS_NODE_MODULE =
+  "!process.versions.deno && module instanceof process.getBuiltinModule('node:module')"
 
 /**
  * Chunks for the modules that each worker thread loads. rolldown would make a chunk for each set of programs that share a
@@ -158,14 +165,9 @@ export async function writeBundle(folder, programs) {
   for (const { name, fileName, facadeModuleId, isEntry, exports } of output) {
     if (!isEntry || fileName.endsWith(ON_DEMAND)) continue
     if (exported.has(name) && fileName === `${name}.js`) {
-      const cached = `globalThis[Symbol.for('actorlog.load ' + __dirname)]?.('${name}')`
-      write(
-        fileName,
-        LIBRARY_CHECK,
-        BUNDLE_CHECK,
-        cached,
-        `module.exports = require('./code/${fileName}')`,
-      )
+      const cached = `require('./${LOADER}').loadExport('${name}')`
+      const value = `${IS_NODE_MODULE} ? ${cached} : require('./code/${fileName}')`
+      write(fileName, LIBRARY_CHECK, BUNDLE_CHECK, `module.exports = ${value}`)
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }

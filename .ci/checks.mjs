@@ -118,7 +118,11 @@ export const TESTS = [
   },
   // V8 counts calls exactly only in a process that has not optimized them yet.
   { tier: 'test', paths: ['packages/client/src/growth.'] },
-  { tier: 'test', paths: ['packages/actorlog/src/thread-start.'], needsBundle: true },
+  {
+    tier: 'test',
+    paths: ['packages/actorlog/src/thread-start.', 'packages/actorlog/src/library-import.'],
+    needsBundle: true,
+  },
   {
     tier: 'ci',
     paths: [

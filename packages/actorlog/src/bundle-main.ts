@@ -1,5 +1,5 @@
-// The loader of a bundle, behind each of its programs: the command line, the cluster's process, the threads. It stores
-// the code compiled by V8 shortly after the start or on exit. It is built as CommonJS, apart from what it loads.
+// The loader of a bundle, behind each of its exports and programs: the command line, the cluster's process, the
+// threads. It stores the code that V8 has compiled. It is built as CommonJS, apart from what it loads.
 
 import { createRequire } from 'node:module'
 import { basename, dirname, join } from 'node:path'
@@ -16,19 +16,26 @@ const requireFile = createRequire(import.meta.url)
 
 let modules: BundledModules | undefined
 
-/** The exports of a program of the bundle. */
+/** The exports of a program of the bundle. Its code is stored shortly after the start, or on exit. */
 export function load(name: string): Exports {
   if (modules === undefined) {
     const first = new BundledModules(folder, name)
     modules = first
-    // A user's module may import the package on this thread. The exports find the cached code here (.ci/bundle.mjs).
-    if (!isMainThread) Reflect.set(globalThis, Symbol.for(`actorlog.load ${folder}`), load)
     setTimeout(() => first.keep(), STARTED_MS).unref()
     // Most commands finish earlier than that.
     if (isMainThread) process.once('exit', () => first.keep())
     // So do most pools. Their threads are ended without the event, and call this as they close (router.ts).
     else Reflect.set(globalThis, Symbol.for('actorlog.keep'), () => first.keep())
   }
+  return modules.load(name)
+}
+
+/**
+ * An export of the package, such as `actors`. The thread may be the user's own, which gets no timer, listener or global
+ * from us. So its code is stored at once, and has only the functions that ran while it was loaded.
+ */
+export function loadExport(name: string): Exports {
+  modules ??= new BundledModules(folder, 'library', { keepsAtOnce: true })
   return modules.load(name)
 }
 

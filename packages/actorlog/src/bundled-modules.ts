@@ -2,14 +2,16 @@
 // the same kind, because reading and compiling them takes half of the startup time. Without cached code V8 compiles as
 // usual.
 
-import { existsSync, mkdirSync, renameSync, writeFileSync } from 'node:fs'
 import { createRequire, Module } from 'node:module'
-import { join } from 'node:path'
+import { join, sep } from 'node:path'
 import { arch, pid, versions } from 'node:process'
 import { Script } from 'node:vm'
 import { threadId } from 'node:worker_threads'
 import { crc32 } from 'node:zlib'
 import { withFileBytes } from './scratch-bytes.ts'
+
+// Taken now, as a user's test may replace them before a module is loaded on demand.
+const { existsSync, mkdirSync, renameSync, writeFileSync } = process.getBuiltinModule('node:fs')
 
 /**
  * Precedes the cached code: the checksums of the source it was compiled from, and of the code itself. V8 verifies
@@ -39,8 +41,17 @@ export class BundledModules {
   readonly #kept: string
   readonly #require: NodeJS.Require
   readonly #compiled = new Map<string, { script: Script; checksum: number }>()
+  readonly #keepsAtOnce: boolean
+  /** How many modules are running their top level, each within the `require` of another. */
+  #depth = 0
 
-  constructor(folder: string, kind: string) {
+  /** With `keepsAtOnce`, new code is stored as soon as a module and all that it requires have run. */
+  constructor(
+    folder: string,
+    kind: string,
+    { keepsAtOnce = false }: { keepsAtOnce?: boolean } = {},
+  ) {
+    this.#keepsAtOnce = keepsAtOnce
     this.#folder = join(folder, 'code')
     this.#require = createRequire(join(this.#folder, `${kind}.js`))
     this.#kept = `${folder}/kept/${versions.v8}-${arch}/${kind}`
@@ -48,7 +59,8 @@ export class BundledModules {
 
   /** The exports of a module, which is executed on its first use. */
   load(name: string): Exports {
-    const filename = join(this.#folder, `${name}.js`)
+    // Chunks require each other hundreds of times, and `join` is slow before V8 has optimized it.
+    const filename = `${this.#folder}${sep}${name}.js`
     const { cache } = this.#require
     const known = cache[filename]
     // `import` registers a module before it runs it.
@@ -56,25 +68,31 @@ export class BundledModules {
     const run = this.#compile(name, filename).runInThisContext() as Run
     const module = Object.assign(new Module(filename), { filename, loaded: true })
     cache[filename] = module
+    this.#depth += 1
     try {
       run(module.exports, this.#requireByName, module, filename, this.#folder)
     } catch (error) {
       delete cache[filename]
       throw error
+    } finally {
+      this.#depth -= 1
     }
+    if (this.#keepsAtOnce && this.#depth === 0) this.keep()
     return module.exports
   }
 
   /** Stores newly compiled code. Failures, as in a read-only folder, are ignored. */
   keep(): void {
-    for (const [name, { script, checksum }] of this.#compiled) {
-      const code = script.createCachedData()
+    const compiled = [...this.#compiled]
+    this.#compiled.clear()
+    for (const [name, { script, checksum }] of compiled) {
       const path = `${this.#kept}/${name}`
       const unfinished = `${path}.${pid}.${threadId}`
       // A package that `npm ci` has removed must not come back as a folder of cached code.
       if (!existsSync(this.#folder)) return
       try {
         mkdirSync(this.#kept, { recursive: true })
+        const code = script.createCachedData()
         // Without a sync, since the checksum shows what a power cut has left unwritten.
         writeFileSync(unfinished, Buffer.concat([headerOf(checksum, code), code]))
         renameSync(unfinished, path)
@@ -82,7 +100,6 @@ export class BundledModules {
         return
       }
     }
-    this.#compiled.clear()
   }
 
   #compile(name: string, filename: string): Script {

@@ -1,7 +1,8 @@
 // Memory for reading files at the start of a thread. Buffers would stay until the next full garbage collection, which
 // an idle thread never has; a resizable ArrayBuffer gives its pages back at once.
 
-import { closeSync, fstatSync, openSync, readSync } from 'node:fs'
+// Taken now, as a user's test may replace them before a module is loaded on demand.
+const { closeSync, fstatSync, openSync, readSync } = process.getBuiltinModule('node:fs')
 
 /** Most files are small, and mapping memory for each would cost more than reading it. */
 const reused = Buffer.allocUnsafeSlow(128 * 1024)
