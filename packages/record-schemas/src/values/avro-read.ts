@@ -6,6 +6,7 @@ import type { AvroField, AvroType } from '../avro/parse.ts'
 import { bytesText, inUnitOf, timeValue } from './avro-logical.ts'
 import { branchName, isWrapped } from './avro-union.ts'
 import { absentBytes } from './avro-write.ts'
+import { GeneratedFunction, js } from './generated-code.ts'
 import { type Fields, setField } from './json-value.ts'
 import { noteKey } from './key-order.ts'
 import { bytesValue, floatValue, longValue } from './scalars.ts'
@@ -90,22 +91,27 @@ function branchReader(writer: AvroType, reader: AvroType, branches: readonly Avr
   const read = avroReader(writer, reader)
   if (reader.kind === 'null' || !isWrapped(branches)) return read
   const name = branchName(reader)
-  return (wire, form) => {
-    wire.walk.spend(name.length)
-    return { [name]: read(wire, form) }
-  }
+  const code = new GeneratedFunction()
+  const value = js`${code.constant(read)}(wire, form)`
+  return code.objectReader(js`walk.spend(${name.length}); ${code.setField(name, value)}`)
 }
 
 function integerReader(writer: AvroType, reader: AvroType): Read {
   const [isInt, isLong] = [writer.kind === 'int', reader.kind === 'long']
   const isLogical = reader.logical !== undefined
+  if (isInt && !isLong && !isLogical) return readInt
   return (wire, form) => {
-    const stored = wire.zigzag()
-    if (isInt && (stored < -(2 ** 31) || stored >= 2 ** 31)) wire.walk.fail(`${stored} is no int`)
+    const stored = isInt ? readInt(wire) : wire.zigzag()
     const value = isLogical ? inUnitOf(reader, writer, stored, wire.walk) : stored
     const time = isLogical ? timeValue(reader, value, form) : undefined
     return time ?? (isLong ? longValue(value, form) : Number(value))
   }
+}
+
+function readInt(wire: WireReader): number {
+  const stored = wire.zigzag()
+  if (typeof stored === 'number' && stored === (stored | 0)) return stored
+  return wire.walk.fail(`${stored} is no int`)
 }
 
 function bytesReader(writer: AvroType, reader: AvroType): Read {
@@ -138,23 +144,31 @@ function blockCount(wire: WireReader): number {
   return Math.abs(count)
 }
 
+/** It is generated, so that V8 sees one reader of items at the call. */
 function arrayReader(read: Read): Read {
-  return (wire, form) => {
-    const list: unknown[] = []
-    for (let left = blockCount(wire); left > 0; left = left - 1 || blockCount(wire)) {
-      wire.walk.enter(list.length)
-      list.push(read(wire, form))
-      wire.walk.leave()
+  const code = new GeneratedFunction()
+  const count = js`${code.constant(blockCount)}(wire)`
+  return code.compile(js`return (wire, form) => {
+    const { walk } = wire;
+    const list = [];
+    for (let left = ${count}; left > 0; left = ${count}) {
+      const cost = walk.enterParts();
+      for (; left > 0; left--) {
+        walk.spend(cost);
+        walk.moveTo(list.length);
+        list.push(${code.constant(read)}(wire, form));
+      }
+      walk.leave();
     }
-    return list
-  }
+    return list;
+  }`)
 }
 
 function mapReader(read: Read): Read {
   return (wire, form) => {
     const map: Fields = {}
     for (let left = blockCount(wire); left > 0; left = left - 1 || blockCount(wire)) {
-      const key = readString(wire)
+      const key = wire.key(wire.zigzag())
       wire.walk.enter(key)
       if (form === 'json') noteKey(map, key)
       setField(map, key, read(wire, form))
@@ -174,18 +188,25 @@ interface FieldReader {
 
 function recordReader(written: readonly AvroField[], wanted: readonly AvroField[]): Read {
   // Made at the first value, since a record may contain itself.
-  let fields: FieldReader[] | undefined
+  let read: Read | undefined
   return (wire, form) => {
-    fields ??= fieldReaders(written, wanted)
-    const record: Fields = {}
-    for (const { step, name, read } of fields) {
-      wire.walk.enter(step)
-      const value = read(wire, form)
-      wire.walk.leave()
-      if (name !== undefined) setField(record, name, value)
-    }
-    return record
+    read ??= generatedReader(fieldReaders(written, wanted))
+    return read(wire, form)
   }
+}
+
+function generatedReader(fields: readonly FieldReader[]): Read {
+  if (fields.length === 0) return () => ({})
+  const code = new GeneratedFunction()
+  const steps = fields.map(({ step, name, read }) => {
+    const value = js`${code.constant(read)}(wire, form)`
+    return js`walk.moveTo(${step}); ${name === undefined ? js`${value};` : code.setField(name, value)}`
+  })
+  const characters = fields.reduce((sum, { step }) => sum + step.length, 0)
+  return code.objectReader(js`
+    walk.spend(${fields.length} * walk.enterParts() + ${characters});
+    ${steps}
+    walk.leave();`)
 }
 
 /** The written fields, and then the defaults of the others. */

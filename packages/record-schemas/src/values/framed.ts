@@ -8,7 +8,7 @@ import { avroReader } from './avro-read.ts'
 import { avroWriter } from './avro-write.ts'
 import { exactText, PlainJson } from './json-plain.ts'
 import { validateJson } from './json-validate.ts'
-import { parseJsonValue } from './json-value.ts'
+import { parseJsonRounded, parseJsonValue } from './json-value.ts'
 import { type Message, messageNamed, messagesOf, messageWith } from './protobuf-messages.ts'
 import { readMessage } from './protobuf-read.ts'
 import { messageWriter } from './protobuf-write.ts'
@@ -64,7 +64,8 @@ export function decodeFramed(
 export function decodeFramedJson(bytes: Uint8Array, form: ValueForm): DecodedValue {
   const text = framedText(bytes)
   let isInexact = false
-  const value = parseJsonValue(text, (digits) => {
+  const parse = form === 'native' ? parseJsonRounded : parseJsonValue
+  const value = parse(text, (digits) => {
     isInexact = true
     if (form === 'json') return digits
     return /^-?\d{1,1000}$/.test(digits) ? BigInt(digits) : Number(digits)
@@ -167,18 +168,26 @@ function sized(wire: WireReader, walk: Walk): WireReader {
 
 function messageAt(schema: ProtobufSchema, wire: WireReader, walk: Walk): Message {
   const first = wire.bytes[HEADER_BYTES]
-  const indexes: (number | bigint)[] = first === 0 ? [0] : []
-  const error =
-    first === undefined ||
-    walk.attempt(() => {
-      const count = wire.zigzag()
-      while (indexes.length < count && count < VALUE_LIMITS.depth) indexes.push(wire.zigzag())
-    })
-  const found = error ? undefined : messageWith(schema, indexes.join(), wire)
+  const indexes = first === undefined ? undefined : indexesOf(wire)
+  const found = indexes === undefined ? undefined : messageWith(schema, indexes, wire)
   if (found !== undefined) return found
   // No field's tag is below 8.
-  if (first !== undefined && first < 8) walk.fail(`the schema has no message at [${indexes}]`)
+  if (first !== undefined && first < 8) walk.fail(`the schema has no message at [${indexes ?? ''}]`)
   // The registry client of kafkajs leaves the indexes out.
   wire.at = HEADER_BYTES
   return messageNamed(schema, undefined)
+}
+
+/** The indexes of a message, with commas; undefined if the bytes end within them. */
+function indexesOf(wire: WireReader): string | undefined {
+  if (wire.bytes[wire.at] === 0) {
+    wire.at += 1
+    return '0'
+  }
+  const indexes: (number | bigint)[] = []
+  const error = wire.walk.attempt(() => {
+    const count = wire.zigzag()
+    while (indexes.length < count && count < VALUE_LIMITS.depth) indexes.push(wire.zigzag())
+  })
+  return error ? undefined : indexes.join()
 }

@@ -1,7 +1,8 @@
 // JSON keeps each number that a double would change, wherever it stands.
+import { isDeepStrictEqual } from 'node:util'
 import * as fc from 'fast-check'
 import t from 'tap'
-import { parseJsonValue } from './json-value.ts'
+import { parseJsonRounded, parseJsonValue } from './json-value.ts'
 
 const PLACES = [
   (it: string) => it,
@@ -36,3 +37,24 @@ t.test('no double that JavaScript writes with a fraction is reported', async (t)
   )
   await t.resolves(fc.assert(property))
 })
+
+t.test(
+  'a caller that lets fractions be rounded gets each unsafe integer, at any position',
+  async (t) => {
+    const exact = (digits: string) => (/^-?\d+$/.test(digits) ? BigInt(digits) : Number(digits))
+    const number = fc.oneof(
+      fc.bigInt({ min: -(10n ** 20n), max: 10n ** 20n }).map(String),
+      fc.integer({ min: -3, max: 3 }).map((it) => String(2n ** 53n + BigInt(it))),
+      fc.stringMatching(/^-?[1-9]\d{0,18}(\.\d{1,20})?(e-?\d{1,3})?$/),
+    )
+    const text = fc
+      .tuple(fc.nat(40), fc.array(number, { maxLength: 4 }), fc.constantFrom(...PLACES))
+      .map(([spaces, numbers, place]) =>
+        ' '.repeat(spaces).concat(place(numbers.length === 1 ? numbers.join() : `[${numbers}]`)),
+      )
+    const property = fc.property(text, (it) =>
+      isDeepStrictEqual(parseJsonRounded(it, exact), parseJsonValue(it, exact)),
+    )
+    await t.resolves(fc.assert(property, { numRuns: 2_000 }))
+  },
+)

@@ -13,6 +13,8 @@ import {
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/
 /** Each number that may be inexact, and what looks like one within a string. */
 const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.eE+-]*)/g
+/** Each integer with fewer digits is safe. */
+const UNSAFE_DIGITS = 16
 const NUMERIC_KEY = /"\d+"\s*:/
 /** A union or a map of Protobuf adds a level of JSON to one of its schema. */
 const DEPTH_MAX = 2 * VALUE_LIMITS.depth + 1
@@ -24,15 +26,46 @@ export type Fields = Record<string, unknown>
  * is the order of numeric keys.
  */
 export function parseJsonValue(text: string, inexact?: (digits: string) => unknown): unknown {
+  const value = parsed(text)
+  if (!mayHaveInexactNumber(text) && (inexact || !NUMERIC_KEY.test(text))) return value
+  return untagged(JSON.parse(tagScalars(text)), inexact ?? ((digits) => new ExactNumber(digits)))
+}
+
+/** As `parseJsonValue`, for a caller to which only inexact integers matter. A double may round other numbers. */
+export function parseJsonRounded(text: string, inexact: (digits: string) => unknown): unknown {
+  const value = parsed(text)
+  if (!hasLongDigits(text) || !mayHaveInexactNumber(text)) return value
+  return untagged(JSON.parse(tagScalars(text)), inexact)
+}
+
+function parsed(text: string): unknown {
   let value: unknown
   try {
     value = JSON.parse(text)
   } catch (cause) {
     throw new InvalidValueError(`not JSON: ${cause instanceof Error ? cause.message : cause}`)
   }
-  if (text.length > 2 * DEPTH_MAX) expectShallow(value, 0)
-  if (!mayHaveInexactNumber(text) && (inexact || !NUMERIC_KEY.test(text))) return value
-  return untagged(JSON.parse(tagScalars(text)), inexact ?? ((digits) => new ExactNumber(digits)))
+  if (text.length > 2 * DEPTH_MAX && isNested(value)) expectShallow(value, 0)
+  return value
+}
+
+/** Whether digits that are no fraction may be beyond the safe integers. It looks at few of the other characters. */
+function hasLongDigits(json: string): boolean {
+  for (let at = UNSAFE_DIGITS - 1; at < json.length; at += UNSAFE_DIGITS) {
+    if (!isDigitAt(json, at)) continue
+    let start = at
+    while (start > 0 && isDigitAt(json, start - 1)) start--
+    while (at < json.length && isDigitAt(json, at)) at++
+    const isWhole =
+      at - start >= UNSAFE_DIGITS && json[start - 1] !== '.' && json[start - 1] !== '"'
+    if (isWhole && !Number.isSafeInteger(Number(json.slice(start, at)))) return true
+  }
+  return false
+}
+
+function isDigitAt(text: string, at: number): boolean {
+  const code = text.charCodeAt(at)
+  return code >= 0x30 && code <= 0x39
 }
 
 /** A computed double such as 0.30000000000000004 is exact, and so are the digits of an id in a string. */
@@ -47,11 +80,22 @@ function isExact(digits: string): boolean {
   return !MAY_BE_INEXACT.test(digits) || String(Number(digits)) === digits
 }
 
-function expectShallow(value: unknown, depth: number): void {
-  if (typeof value !== 'object' || value === null) return
+function expectShallow(value: Fields, depth: number): void {
   if (depth >= DEPTH_MAX)
     throw new ValueLimitError(`the JSON is nested more than ${DEPTH_MAX} deep`)
-  for (const it of Object.values(value)) expectShallow(it, depth + 1)
+  if (Array.isArray(value)) {
+    for (const item of value) if (isNested(item)) expectShallow(item, depth + 1)
+    return
+  }
+  for (const key in value) {
+    const field = value[key]
+    if (isNested(field)) expectShallow(field, depth + 1)
+  }
+}
+
+/** For a value of JSON: whether it is an object or a list. */
+function isNested(value: unknown): value is Fields {
+  return typeof value === 'object' && value !== null
 }
 
 function untagged(value: unknown, inexact: (digits: string) => unknown): unknown {

@@ -1,13 +1,15 @@
-// Reads Protobuf's binary form, with a table that is prepared once for each message. A message is read in two passes,
-// since the last value of a scalar counts, and the parts of a nested message are merged.
+// Reads Protobuf's binary form, with a function that is generated once for each message. It has two passes, since the
+// last value of a scalar counts, and the parts of a nested message are merged.
 
 import {
   type Field,
   isMessage,
   type MessageType,
   mapOf,
+  type Oneof,
   type ValueType,
 } from '../protobuf/model.ts'
+import { type Code, GeneratedFunction, js, variable } from './generated-code.ts'
 import { type Fields, setField } from './json-value.ts'
 import { noteKey } from './key-order.ts'
 import { scalarReader } from './protobuf-scalars.ts'
@@ -28,39 +30,48 @@ import { type Read, WireReader } from './wire.ts'
 /** Every scalar's default is written as zeros. */
 const ZEROS = Buffer.alloc(8)
 
+/** The tag of a map's key that is a string. */
+const TEXT_KEY = 8 + WIRE.sized
+
+/** The variables of a wider message would fill the stack if it contained itself, so they are kept in a list. */
+const VARIABLES_MAX = 100
+
 /** Reads the values of one type. */
 class ValueReader {
   readonly wireType: number
   /** Undefined for a message. */
   readonly scalar: Read | undefined
+  readonly isNullValue: boolean
   readonly #type: ValueType
-  readonly #isNullValue: boolean
   /** Found at the first value, since a message may contain itself. */
-  #message: MessageReader | undefined
+  #message: Read | undefined
+  /** The default in each form, unless it is an object. */
+  readonly #defaults: Record<ValueForm, unknown> = { json: undefined, native: undefined }
 
   constructor(type: ValueType) {
     this.wireType = wireTypeOf(type)
     this.scalar = isMessage(type) ? undefined : scalarReader(type)
     this.#type = type
-    this.#isNullValue = isNullValue(type)
+    this.isNullValue = isNullValue(type)
   }
 
   /** For the first pass: a scalar, or a reader of a message's bytes. */
   stored(wire: WireReader, tag: number, form: ValueForm): unknown {
     const wireType = tag & 7
     if (this.scalar === undefined && wireType === WIRE.group) return skipGroup(wire, tag)
-    if (wireType !== this.wireType) wire.walk.fail('is written as another type')
+    if (wireType !== this.wireType) refuseWireType(wire.walk)
     return this.scalar === undefined ? wire.part(wire.varint()) : this.scalar(wire, form)
   }
 
   /** For the second pass. `stored` is undefined if the bytes had no value. */
   value(stored: unknown, walk: Walk, form: ValueForm): unknown {
     if (this.scalar !== undefined) {
-      const value = stored ?? this.scalar(new WireReader(ZEROS, walk), form)
-      return this.#isNullValue && value === 'NULL_VALUE' ? null : value
+      const value = stored ?? this.#default(this.scalar, walk, form)
+      return this.isNullValue && value === 'NULL_VALUE' ? null : value
     }
-    if (isMessage(this.#type)) this.#message ??= messageReader(this.#type)
-    return this.#message?.read(wireOf(stored, walk), form)
+    if (this.#message === undefined && isMessage(this.#type))
+      this.#message = messageReader(this.#type)
+    return this.#message?.(wireOf(stored, walk), form)
   }
 
   /** What is stored of a field that is not repeated, after a further value. */
@@ -70,152 +81,223 @@ class ValueReader {
     parts.push(stored)
     return parts
   }
+
+  #default(scalar: Read, walk: Walk, form: ValueForm): unknown {
+    const known = this.#defaults[form]
+    if (typeof known === 'string') walk.spend(known.length)
+    if (known !== undefined) return known
+    const value = scalar(new WireReader(ZEROS, walk), form)
+    if (typeof value !== 'object') this.#defaults[form] = value
+    return value
+  }
 }
 
-interface FieldReader {
-  readonly field: Field
-  /** Its place in the file. */
-  readonly at: number
-  /** Of a oneof: where the first pass keeps the place of the field that is set. */
-  readonly choiceAt: number | undefined
-  /** Whether the first pass gives its final value. */
-  readonly isReadAtOnce: boolean
-  readonly values: ValueReader
-  /** Of a map. */
-  readonly entries: { readonly keys: ValueReader; readonly values: ValueReader } | undefined
-}
-
-/** Reads one type of message. */
-class MessageReader {
-  readonly fields: readonly FieldReader[]
+/** Generates the function for one type of message. */
+class MessageSource {
+  readonly #code = new GeneratedFunction()
   readonly #type: MessageType
-  /** With holes. */
-  readonly #byNumber: FieldReader[] = []
-  /** Where the first pass keeps the unknown fields: in its last place. */
-  readonly #unknownAt: number
-  readonly #kind: ReturnType<typeof wellKnownOf>
+  readonly #readers = new Map<ValueType, ValueReader>()
+  /** Where the first pass keeps the value of each field, and for a oneof the number of the field that is set. */
+  readonly #places: ReadonlyMap<Field | Oneof, number>
 
   constructor(type: MessageType) {
     this.#type = type
-    this.#kind = wellKnownOf(type)
     const oneofs = new Set(type.fields.flatMap(({ oneof }) => oneof ?? []))
-    const choices = new Map([...oneofs].map((it, at) => [it, type.fields.length + at]))
-    this.#unknownAt = type.fields.length + oneofs.size
-    this.fields = type.fields.map((field, at) => {
-      const map = mapOf(field)
-      const entries = map && {
-        keys: new ValueReader(map.key.type),
-        values: new ValueReader(map.value.type),
-      }
-      const choiceAt = field.oneof && choices.get(field.oneof)
-      const isReadAtOnce = !field.isRepeated && !isMessage(field.type) && !isNullValue(field.type)
-      return { field, at, choiceAt, isReadAtOnce, values: new ValueReader(field.type), entries }
-    })
-    for (const it of this.fields)
-      if (type.byNumber.get(it.field.number) === it.field) this.#byNumber[it.field.number] = it
+    this.#places = new Map([...type.fields, ...oneofs].map((it, at) => [it, at]))
   }
 
-  read(wire: WireReader, form: ValueForm): unknown {
-    const walk: Walk = wire.walk
-    const found = this.stored(wire, form)
-    const fields: Fields = {}
-    for (const reader of this.fields) {
-      const { field } = reader
-      const stored = found[reader.at]
-      if (stored !== undefined && reader.isReadAtOnce) {
-        setField(fields, field.name, stored)
-        continue
-      }
-      const isUnset = stored === undefined && field.hasPresence
-      if (isUnset && !field.isRequired) continue
-      walk.enter(field.name)
-      if (isUnset) walk.fail('is required, and missing')
-      const value = field.isRepeated
-        ? repeatedValue(reader, Array.isArray(stored) ? stored : [], walk, form)
-        : reader.values.value(stored, walk, form)
-      setField(fields, field.name, value)
-      walk.leave()
+  /** The function that returns the fields as an object. */
+  reader(): (wire: WireReader, form: ValueForm) => Fields {
+    return this.#code.objectReader(js`
+      ${this.#firstPass((field) => this.#readField(field))}
+      ${this.#type.fields.map((field) => this.#secondPass(field))}
+      if (unknown !== undefined) ${this.#code.setField(UNKNOWN, js`unknown`)}`)
+  }
+
+  /** The function that returns what the bytes have for each field, without reading messages or the entries of maps. */
+  storedReader(): (wire: WireReader, form: ValueForm) => unknown[] {
+    return this.#code.compile(js`return (wire, form) => {
+      const { walk } = wire;
+      ${this.#firstPass((field) => this.#storeField(field))}
+      return [${this.#type.fields.map((field) => js`${this.#found(field)},`)}];
+    }`)
+  }
+
+  #firstPass(takeField: (field: Field) => Code): Code {
+    const [code, type] = [this.#code, this.#type]
+    // V8 jumps to a case only if the cases are dense, which the numbers of fields need not be.
+    const caseByNumber: number[] = []
+    for (const [at, field] of type.fields.entries())
+      if (type.byNumber.get(field.number) === field) caseByNumber[field.number] = at
+    const cases = type.fields.map(
+      (field, at) => js`case ${at}:
+        ${this.#choose(field)}
+        walk.enter(${field.name}); ${takeField(field)} walk.leave();
+        break;`,
+    )
+    return js`
+      walk.spend(${4 * type.fields.length});
+      ${this.#declarations()}
+      let unknown;
+      while (wire.left > 0) {
+        const tag = wire.tag();
+        switch (${code.constant(caseByNumber)}[tag < 2 ** 32 ? tag >>> 3 : 0] ?? -1) {
+          ${cases}
+          default: unknown = ${code.constant(withUnknown)}(unknown, ${code.constant(type)}, wire, tag, form);
+        }
+      }`
+  }
+
+  #declarations(): Code | Code[] {
+    const { size } = this.#places
+    if (size > VARIABLES_MAX) return js`const places = new Array(${size});`
+    return Array.from({ length: size }, (_, at) => js`let ${variable(at)};`)
+  }
+
+  #place(of: Field | Oneof): Code {
+    const at = this.#places.get(of) ?? -1
+    return this.#places.size > VARIABLES_MAX ? js`places[${at}]` : variable(at)
+  }
+
+  /** A field of a oneof forgets its earlier value if another field has come between. */
+  #choose(field: Field): Code {
+    if (field.oneof === undefined) return js``
+    const choice = this.#place(field.oneof)
+    return js`if (${choice} !== ${field.number}) ${this.#place(field)} = undefined; ${choice} = ${field.number};`
+  }
+
+  /** What the first pass has left of a field. */
+  #found(field: Field): Code {
+    if (field.oneof === undefined) return this.#place(field)
+    return js`(${this.#place(field.oneof)} === ${field.number} ? ${this.#place(field)} : undefined)`
+  }
+
+  #storeField(field: Field): Code {
+    const [code, place, reader] = [this.#code, this.#place(field), this.#readerOf(field.type)]
+    const values = code.constant(reader)
+    if (reader.scalar === undefined) {
+      const part = js`${values}.stored(wire, tag, form)`
+      if (field.isRepeated) return js`(${place} ??= []).push(${part});`
+      return js`${place} = ${values}.merged(${place}, ${part});`
     }
-    const unknown = found[this.#unknownAt]
-    if (unknown !== undefined) return { ...fields, [UNKNOWN]: unknown }
-    const kind = this.#kind
-    if (kind === undefined) return fields
+    const scalar = code.constant(reader.scalar)
+    const check = js`if ((tag & 7) !== ${reader.wireType}) ${code.constant(refuseWireType)}(walk);`
+    if (!field.isRepeated) return js`${check} ${place} = ${scalar}(wire, form);`
+    const one = js`${check} (${place} ??= []).push(${scalar}(wire, form));`
+    if (reader.wireType === WIRE.sized) return one
+    return js`if ((tag & 7) === ${WIRE.sized}) {
+      const packed = wire.part(wire.varint()), items = ${place} ??= [];
+      while (packed.left > 0) items.push(${scalar}(packed, form));
+    } else { ${one} }`
+  }
+
+  /** Nothing is merged into an item of a list or an entry of a map, so the first pass reads those. */
+  #readField(field: Field): Code {
+    if (!field.isRepeated || !isMessage(field.type)) return this.#storeField(field)
+    const [code, place, map] = [this.#code, this.#place(field), mapOf(field)]
+    const valuesOf = ({ type }: Field): Code => code.constant(this.#readerOf(type))
+    const part = js`${valuesOf(field)}.stored(wire, tag, form)`
+    if (map === undefined)
+      return js`${code.constant(addMessage)}(${place} ??= [], ${valuesOf(field)}, ${part}, form);`
+    return js`${code.constant(addEntry)}(${place} ??= {}, ${valuesOf(map.key)}, ${valuesOf(map.value)}, ${part}, form);`
+  }
+
+  #secondPass(field: Field): Code {
+    const [code, found] = [this.#code, this.#found(field)]
+    const values = code.constant(this.#readerOf(field.type))
+    const entered = (work: Code): Code => js`{ walk.enter(${field.name}); ${work} walk.leave(); }`
+    const set = (value: Code): Code => code.setField(field.name, value)
+    if (field.isRepeated) return entered(set(this.#repeatedValue(field)))
+    const finished = entered(set(js`${values}.value(${found}, walk, form)`))
+    const present = isMessage(field.type) || isNullValue(field.type) ? finished : set(found)
+    const missing = field.isRequired ? entered(js`walk.fail('is required, and missing');`) : js`{}`
+    return js`if (${found} !== undefined) ${present} else ${field.hasPresence ? missing : finished}`
+  }
+
+  #repeatedValue(field: Field): Code {
+    const [code, found] = [this.#code, this.#found(field)]
+    if (mapOf(field) !== undefined) return js`${found} ?? {}`
+    if (isMessage(field.type)) return js`${found} ?? []`
+    const values = code.constant(this.#readerOf(field.type))
+    return js`${code.constant(scalarList)}(${found} ?? [], ${values}, walk, form)`
+  }
+
+  #readerOf(type: ValueType): ValueReader {
+    return this.#readers.getOrInsertComputed(type, () => new ValueReader(type))
+  }
+}
+
+/** Makes `prepare` run once for a type, and again if a file has extended it, as may happen while a schema is parsed. */
+function oncePerType<Result>(
+  prepare: (type: MessageType) => Result,
+): (type: MessageType) => Result {
+  const known = new WeakMap<MessageType, { readonly fields: number; readonly result: Result }>()
+  return (type) => {
+    const earlier = known.get(type)
+    if (earlier?.fields === type.fields.length) return earlier.result
+    const result = prepare(type)
+    known.set(type, { fields: type.fields.length, result })
+    return result
+  }
+}
+
+const storedReader = oncePerType((type) => new MessageSource(type).storedReader())
+
+const messageReader = oncePerType((type): Read => {
+  const [read, kind] = [new MessageSource(type).reader(), wellKnownOf(type)]
+  if (kind === undefined) return read
+  return (wire, form) => {
+    const fields = read(wire, form)
+    if (Object.hasOwn(fields, UNKNOWN)) return fields
     if (kind === 'only') return Object.values(fields)[0] ?? null
-    if (kind === 'Any') return anyValue(this.#type, fields, walk, form) ?? fields
+    if (kind === 'Any') return anyValue(type, fields, wire.walk, form) ?? fields
     return wellKnownValue(kind, fields)
   }
-
-  /** The first pass: what the bytes have for each field, in the file's order. A repeated field gets a list. */
-  stored(wire: WireReader, form: ValueForm): unknown[] {
-    const walk: Walk = wire.walk
-    walk.spend(4 * this.fields.length)
-    const found: unknown[] = new Array(this.#unknownAt + 1)
-    while (wire.left > 0) {
-      const tag = Number(wire.varint())
-      const number = Math.floor(tag / 8)
-      const reader = this.#byNumber[number]
-      if (reader === undefined) {
-        if (!isFieldNumber(number)) walk.fail(`${number} is no number of a field`)
-        // A program skips unknown fields, as Protobuf's readers do.
-        if (form === 'native') skipField(wire, tag)
-        else this.#keepUnknown(found, wire, tag)
-        continue
-      }
-      const { field, at, choiceAt, values } = reader
-      if (choiceAt !== undefined) {
-        const other = Number(found[choiceAt] ?? at)
-        if (other !== at) found[other] = undefined
-        found[choiceAt] = at
-      }
-      walk.enter(field.name)
-      const earlier = found[at]
-      found[at] = field.isRepeated
-        ? withItems(Array.isArray(earlier) ? earlier : [], values, wire, tag, form)
-        : values.merged(earlier, values.stored(wire, tag, form))
-      walk.leave()
-    }
-    return found
-  }
-
-  #keepUnknown(found: unknown[], wire: WireReader, tag: number): void {
-    const walk: Walk = wire.walk
-    // The list could not be told from the data of such a message.
-    if (takesAnyObject(this.#type))
-      walk.fail(`${this.#type.name} has no field number ${Math.floor(tag / 8)}`)
-    walk.hasUnknownFields = true
-    walk.spend(50)
-    const earlier = found[this.#unknownAt]
-    const list: unknown[] = Array.isArray(earlier) ? earlier : []
-    list.push(readUnknown(wire, tag))
-    found[this.#unknownAt] = list
-  }
-}
-
-const readers = new WeakMap<MessageType, MessageReader>()
-
-function messageReader(type: MessageType): MessageReader {
-  const known = readers.get(type)
-  // While a schema is parsed, a later file may extend a message of options.
-  if (known?.fields.length === type.fields.length) return known
-  const reader = new MessageReader(type)
-  readers.set(type, reader)
-  return reader
-}
+})
 
 /** Reads all bytes that are left. */
 export function readMessage(type: MessageType, wire: WireReader, form: ValueForm): unknown {
-  return messageReader(type).read(wire, form)
+  return messageReader(type)(wire, form)
 }
 
 /** The values of each field that the bytes have; messages and the entries of maps as their bytes. */
 export function storedFields(type: MessageType, bytes: Buffer, walk: Walk): [Field, unknown[]][] {
-  const found = messageReader(type).stored(new WireReader(bytes, walk), 'native')
+  const found = storedReader(type)(new WireReader(bytes, walk), 'native')
   return type.fields.flatMap((field, at): [Field, unknown[]][] => {
     const stored = found[at]
     if (stored === undefined) return []
     const all = field.isRepeated && Array.isArray(stored) ? stored : [stored]
     return [[field, isMessage(field.type) ? all.map((it) => wireOf(it, walk).rest) : all]]
   })
+}
+
+function refuseWireType(walk: Walk): never {
+  return walk.fail('is written as another type')
+}
+
+/** Reads the field after `tag`, which the message lacks. Returns the list of such fields, if they are kept. */
+function withUnknown(
+  earlier: Fields[] | undefined,
+  type: MessageType,
+  wire: WireReader,
+  tag: number,
+  form: ValueForm,
+): Fields[] | undefined {
+  const walk: Walk = wire.walk
+  const number = Math.floor(tag / 8)
+  if (!isFieldNumber(number)) walk.fail(`${number} is no number of a field`)
+  // A program skips unknown fields, as Protobuf's readers do.
+  if (form === 'native') {
+    skipField(wire, tag)
+    return undefined
+  }
+  // The list could not be told from the data of such a message.
+  if (takesAnyObject(type)) walk.fail(`${type.name} has no field number ${number}`)
+  walk.hasUnknownFields = true
+  walk.spend(50)
+  const list = earlier ?? []
+  list.push(readUnknown(wire, tag))
+  return list
 }
 
 /** The bytes of a message that was stored in any number of parts. */
@@ -225,62 +307,48 @@ function wireOf(stored: unknown, walk: Walk): WireReader {
   return new WireReader(Buffer.concat(parts.map(({ rest }) => rest)), walk)
 }
 
-/** Adds one item, or a packed run of them. */
-function withItems(
+/** The final value of a list of scalars, whose items count towards the limits. */
+function scalarList(items: unknown[], values: ValueReader, walk: Walk, form: ValueForm): unknown[] {
+  if (items.length === 0) return items
+  walk.spend(items.length * walk.enterParts())
+  walk.leave()
+  return values.isNullValue ? items.map((it) => values.value(it, walk, form)) : items
+}
+
+function addMessage(
   items: unknown[],
   values: ValueReader,
   wire: WireReader,
-  tag: number,
   form: ValueForm,
-): unknown[] {
-  const { scalar, wireType } = values
-  if (scalar !== undefined && (tag & 7) === WIRE.sized && wireType !== WIRE.sized) {
-    const packed = wire.part(wire.varint())
-    while (packed.left > 0) items.push(scalar(packed, form))
-  } else items.push(values.stored(wire, tag, form))
-  return items
+): void {
+  const { walk } = wire
+  walk.enter(items.length)
+  items.push(values.value(wire, walk, form))
+  walk.leave()
 }
 
-function repeatedValue(
-  { values, entries }: FieldReader,
-  items: unknown[],
-  walk: Walk,
-  form: ValueForm,
-): unknown {
-  if (entries !== undefined) return mapValue(entries.keys, entries.values, items, walk, form)
-  for (let at = 0; at < items.length; at++) {
-    walk.enter(at)
-    items[at] = values.value(items[at], walk, form)
-    walk.leave()
-  }
-  return items
-}
-
-function mapValue(
+function addEntry(
+  map: Fields,
   keys: ValueReader,
   values: ValueReader,
-  entries: readonly unknown[],
-  walk: Walk,
+  wire: WireReader,
   form: ValueForm,
-): Fields {
-  const map: Fields = {}
-  for (const entry of entries) {
-    const wire = wireOf(entry, walk)
-    let key: unknown
-    let stored: unknown
-    while (wire.left > 0) {
-      const tag = Number(wire.varint())
-      if (tag < 8 || tag >= 24) walk.fail('the entry of a map has more than a key and a value')
-      if (tag < 16) key = keys.stored(wire, tag, form)
-      else stored = values.merged(stored, values.stored(wire, tag, form))
-    }
-    const name = String(keys.value(key, walk, form))
-    walk.enter(name)
-    if (form === 'json') noteKey(map, name)
-    setField(map, name, values.value(stored, walk, form))
-    walk.leave()
+): void {
+  const { walk } = wire
+  let key: unknown
+  let stored: unknown
+  while (wire.left > 0) {
+    const tag = wire.tag()
+    if (tag < 8 || tag >= 24) walk.fail('the entry of a map has more than a key and a value')
+    if (tag === TEXT_KEY && keys.wireType === WIRE.sized) key = wire.key(wire.varint())
+    else if (tag < 16) key = keys.stored(wire, tag, form)
+    else stored = values.merged(stored, values.stored(wire, tag, form))
   }
-  return map
+  const name = String(keys.value(key, walk, form))
+  walk.enter(name)
+  if (form === 'json') noteKey(map, name)
+  setField(map, name, values.value(stored, walk, form))
+  walk.leave()
 }
 
 /** Undefined if the schema lacks the message, or the bytes do not fit it. */

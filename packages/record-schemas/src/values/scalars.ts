@@ -16,6 +16,7 @@ export function longValue(value: number | bigint, form: ValueForm): number | big
 
 /** A float gets the fewest digits that read back to it. */
 export function floatValue(value: number, bits: 32 | 64, form: ValueForm): number | string {
+  if (form === 'native' && bits === 64) return value
   if (Object.is(value, -0)) return form === 'json' ? '-0' : value
   if (!Number.isFinite(value)) return form === 'json' ? String(value) : value
   return bits === 32 ? shortFloat(value) : value

@@ -69,9 +69,18 @@ export class Walk {
   }
 
   enter(step: string | number): void {
+    this.spend(this.enterParts() + (typeof step === 'string' ? step.length : 0))
+    this.moveTo(step)
+  }
+
+  /** Enters a record or a list, whose parts `moveTo` then names. Returns what `enter` would spend on each of them. */
+  enterParts(): number {
     if (this.#depth >= VALUE_LIMITS.depth) refuseDepth()
-    this.spend(10 + 2 * this.#depth + (typeof step === 'string' ? step.length : 0))
-    this.#path[this.#depth++] = step
+    return 10 + 2 * this.#depth++
+  }
+
+  moveTo(step: string | number): void {
+    this.#path[this.#depth - 1] = step
   }
 
   leave(): void {

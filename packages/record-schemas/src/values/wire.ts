@@ -2,9 +2,12 @@
 
 import { readUtf8 } from '@actorlog/bytes'
 import type { ValueForm } from './scalars.ts'
+import { shortAscii, shortKey } from './short-ascii.ts'
 import type { Walk } from './walk.ts'
 
 const strict = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
+/** Buffer's own readers of floats check their arguments, which takes longer than the reading. */
+const floatBits = new DataView(new ArrayBuffer(8))
 
 const VARINT_BYTES_MAX = 10
 const NAN_BITS = { 32: 0x7fc0_0000n, 64: 0x7ff8_0000_0000_0000n }
@@ -43,10 +46,17 @@ export class WireReader {
     return first < 128 ? first : this.#longVarint(first & 127)
   }
 
+  /** A varint that names a field of Protobuf. One that a double has to round names none. */
+  tag(): number {
+    const value = this.varint()
+    return typeof value === 'number' ? value : Number(value)
+  }
+
   zigzag(): number | bigint {
     const value = this.varint()
-    if (typeof value === 'bigint') return (value >> 1n) ^ -(value & 1n)
-    return (value & 1) === 0 ? value / 2 : -(value + 1) / 2
+    return typeof value === 'number' && value < 2 ** 31
+      ? (value >> 1) ^ -(value & 1)
+      : signed(value)
   }
 
   byte(): number {
@@ -73,6 +83,34 @@ export class WireReader {
 
   text(size: number | bigint): string {
     const start = this.skip(size)
+    return shortAscii(this.bytes, start, this.at) ?? this.#utf8(start)
+  }
+
+  /** As `text`, for the key of a map. */
+  key(size: number | bigint): string {
+    const start = this.skip(size)
+    return shortKey(this.bytes, start, this.at) ?? this.#utf8(start)
+  }
+
+  float(bits: 32 | 64): number {
+    if (bits === 32) {
+      floatBits.setInt32(0, this.#word(this.skip(4)), true)
+      return floatBits.getFloat32(0, true)
+    }
+    const at = this.skip(8)
+    floatBits.setInt32(0, this.#word(at), true)
+    floatBits.setInt32(4, this.#word(at + 4), true)
+    return floatBits.getFloat64(0, true)
+  }
+
+  /** Little-endian. */
+  #word(at: number): number {
+    const { bytes } = this
+    const low = (bytes[at] ?? 0) | ((bytes[at + 1] ?? 0) << 8)
+    return low | ((bytes[at + 2] ?? 0) << 16) | ((bytes[at + 3] ?? 0) << 24)
+  }
+
+  #utf8(start: number): string {
     const text = readUtf8(this.bytes, start, this.at)
     if (!text.includes('\ufffd')) return text
     try {
@@ -82,14 +120,20 @@ export class WireReader {
     }
   }
 
-  float(bits: 32 | 64): number {
-    const at = this.skip(bits >> 3)
-    return bits === 32 ? this.bytes.readFloatLE(at) : this.bytes.readDoubleLE(at)
-  }
-
   #longVarint(lowest: number): number | bigint {
     let value = lowest
-    for (let unit = 128; unit < 2 ** 49; unit *= 128) {
+    for (let shift = 7; shift < 28; shift += 7) {
+      const byte = this.byte()
+      value |= (byte & 127) << shift
+      if (byte < 128) return value
+    }
+    return this.#wideVarint(value)
+  }
+
+  /** After 28 bits. */
+  #wideVarint(lowest: number): number | bigint {
+    let value = lowest
+    for (let unit = 2 ** 28; unit < 2 ** 49; unit *= 128) {
       const byte = this.byte()
       value += (byte & 127) * unit
       if (byte < 128) return value
@@ -105,6 +149,12 @@ export class WireReader {
     }
     return this.walk.fail('a number has more than 64 bits')
   }
+}
+
+/** The number that a varint of any size stands for in zigzag. */
+function signed(value: number | bigint): number | bigint {
+  if (typeof value === 'bigint') return (value >> 1n) ^ -(value & 1n)
+  return (value & 1) === 0 ? value / 2 : -(value + 1) / 2
 }
 
 /** Reads a value of one type. */
