@@ -194,7 +194,7 @@ function temporalNumber(
   if (!time.takes.includes(name))
     mismatch(walk, `a Temporal.${time.takes.join(' or ')} for a ${type.logical?.name}`, value)
   const nanos = epochNanosOf(value)
-  const tick = BigInt(time.unit) * 10n ** BigInt(9 - time.digits)
+  const tick = BigInt(time.unit * (1e9 / ticksPerSecond(time.digits)))
   const ticks = nanos / tick - (nanos % tick < 0n ? 1n : 0n)
   if (BigInt.asIntN(64, ticks) === ticks) return ticks
   return walk.fail(`${value} is outside the range of a ${type.logical?.name}`)

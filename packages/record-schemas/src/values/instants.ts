@@ -4,7 +4,8 @@
 const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
 const WITH_ZONE = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/
 /** The calendar repeats itself after 400 years. */
-const CYCLE = { years: 400, seconds: 146_097 * 86_400 }
+export const CYCLE = { years: 400, days: 146_097 } as const
+const CYCLE_SECONDS = CYCLE.days * 86_400
 const TWO_DIGITS = Array.from({ length: 100 }, (_, it) => String(it).padStart(2, '0'))
 
 /** A point in time. */
@@ -50,8 +51,8 @@ export function instantOf(value: unknown): Instant | undefined {
  * digits.
  */
 export function expandedText({ seconds, nanos }: Instant, digits: number): string | undefined {
-  const cycles = Math.floor(seconds / CYCLE.seconds)
-  return instantText({ seconds: seconds - cycles * CYCLE.seconds, nanos }, digits)?.replace(
+  const cycles = Math.floor(seconds / CYCLE_SECONDS)
+  return instantText({ seconds: seconds - cycles * CYCLE_SECONDS, nanos }, digits)?.replace(
     /^\d{4}/,
     (near) => {
       const year = Number(near) + cycles * CYCLE.years
@@ -67,7 +68,7 @@ export function expandedInstantOf(text: string): Instant | undefined {
   const near = 2000 + (Number(year) % CYCLE.years)
   const instant = instantOf(`${near}${rest}`)
   const cycles = (Number(year) - near) / CYCLE.years
-  return instant && { ...instant, seconds: instant.seconds + cycles * CYCLE.seconds }
+  return instant && { ...instant, seconds: instant.seconds + cycles * CYCLE_SECONDS }
 }
 
 /** Whether milliseconds since 1970 are within the years 0 to 9999. */

@@ -6,6 +6,7 @@ import {
   clockNanosOf,
   daysOf,
   epochNanosOf,
+  isoDayOf,
   isTemporal,
   SECOND_NANOS,
   type TemporalName,
@@ -59,7 +60,7 @@ function durationFields(duration: Temporal.Duration, walk: Walk): Fields {
 }
 
 function dateFields(date: Temporal.PlainDate, walk: Walk): Fields {
-  const { year, month, day } = date.withCalendar('iso8601')
+  const { year, month, day } = isoDayOf(date)
   // The year 0 would mean that there is none.
   if (year < 1) walk.fail(`${date} is before the year 1`)
   return { year, month, day }
