@@ -74,7 +74,11 @@ export function textWithoutCredentials(
 ): string {
   // With room, as a credential that is cut in half would not be recognized.
   const start = text.slice(0, 2 * charactersMax)
-  const redacted = IN_TEXT.reduce((left, pattern) => left.replace(pattern, `$1${HIDDEN}`), start)
+  // A search that finds nothing takes much less time than such a replacement.
+  const redacted = IN_TEXT.reduce(
+    (left, pattern) => (left.search(pattern) < 0 ? left : left.replace(pattern, `$1${HIDDEN}`)),
+    start,
+  )
   return redacted.slice(0, charactersMax).toWellFormed()
 }
 

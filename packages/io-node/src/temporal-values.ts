@@ -5,9 +5,8 @@
 export type TemporalParts = readonly [className: string, ...args: (string | number | bigint)[]]
 
 type Arguments = (string | number | bigint)[]
-type Dated = Temporal.PlainDate | Temporal.PlainYearMonth | Temporal.PlainMonthDay
+type Dated = Temporal.PlainYearMonth | Temporal.PlainMonthDay
 
-const TAG_PREFIX = 'Temporal.'
 const ISO_DATE = /^([+-]?\d+)-(\d\d)-(\d\d)/
 
 const ARGUMENTS = new Map<string, (value: never) => Arguments>([
@@ -16,12 +15,9 @@ const ARGUMENTS = new Map<string, (value: never) => Arguments>([
     'ZonedDateTime',
     (it: Temporal.ZonedDateTime) => [it.epochNanoseconds, it.timeZoneId, it.calendarId],
   ],
-  ['PlainDate', (it: Temporal.PlainDate) => [...isoDateOf(it), it.calendarId]],
+  ['PlainDate', dateOf],
   ['PlainTime', timeOf],
-  [
-    'PlainDateTime',
-    (it: Temporal.PlainDateTime) => [...isoDateOf(it.toPlainDate()), ...timeOf(it), it.calendarId],
-  ],
+  ['PlainDateTime', (it: Temporal.PlainDateTime) => dateOf(it).toSpliced(3, 0, ...timeOf(it))],
   [
     'PlainYearMonth',
     (it: Temporal.PlainYearMonth) => {
@@ -45,6 +41,21 @@ const ARGUMENTS = new Map<string, (value: never) => Arguments>([
   ],
 ])
 
+const NAME_BY_TAG = new Map<unknown, string>(ARGUMENTS.keys().map((it) => [`Temporal.${it}`, it]))
+
+/** Filled at the first use, since V8 sets Temporal up only when a program names it. */
+let prototypes: ReadonlySet<unknown> | undefined
+
+/** Whether it is a Temporal value of this realm. Unlike `isTemporal`, it calls no getter of another object. */
+export function hasTemporalPrototype(object: object): boolean {
+  prototypes ??= new Set(
+    'Temporal' in globalThis
+      ? ARGUMENTS.keys().map((it) => Reflect.get(Temporal, it).prototype)
+      : [],
+  )
+  return prototypes.has(Object.getPrototypeOf(object))
+}
+
 /** By its tag, which also tells one of another realm. A runtime without Temporal has none, as it could make none. */
 export function isTemporal(object: object): boolean {
   return ARGUMENTS.has(classNameOf(object)) && 'Temporal' in globalThis
@@ -63,8 +74,14 @@ export function temporalOf([className, ...args]: TemporalParts): object {
 }
 
 function classNameOf(object: object): string {
-  const tag: unknown = Reflect.get(object, Symbol.toStringTag)
-  return typeof tag === 'string' && tag.startsWith(TAG_PREFIX) ? tag.slice(TAG_PREFIX.length) : ''
+  return NAME_BY_TAG.get(Reflect.get(object, Symbol.toStringTag)) ?? ''
+}
+
+/** The day in the ISO calendar, and the value's own calendar. */
+function dateOf(value: Temporal.PlainDate | Temporal.PlainDateTime): Arguments {
+  const { calendarId } = value
+  const { year, month, day } = calendarId === 'iso8601' ? value : value.withCalendar('iso8601')
+  return [year, month, day, calendarId]
 }
 
 /** Only this text shows the whole ISO date behind a month, or behind a day of the year. */

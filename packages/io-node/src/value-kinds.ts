@@ -6,7 +6,7 @@ import * as types from 'node:util/types'
 import { fieldsOf, inheritedFieldsOf, isError, nameOf } from './errors.ts'
 import { isPlainPrototype } from './plain-prototype.ts'
 import { isRecordHeaders } from './record-headers.ts'
-import { isTemporal } from './temporal-values.ts'
+import { hasTemporalPrototype, isTemporal } from './temporal-values.ts'
 
 interface Row {
   is(object: object): boolean
@@ -65,6 +65,8 @@ export function kindOf(object: object): ValueKind {
   if (Array.isArray(object)) return 'array'
   if (isPlainObject(object)) return 'object'
   if (ArrayBuffer.isView(object)) return 'view'
+  // Each row before theirs would cost a call into Node.
+  if (hasTemporalPrototype(object)) return 'temporal'
   return kindByContentsOf(object) ?? 'instance'
 }
 

@@ -269,8 +269,13 @@ class Reader {
 
   #bigint(): bigint {
     const bits = this.#varint()
-    const digits = Buffer.from(this.#copy(bits >>> 1).reverse()).toString('hex')
-    return BigInt(`0x0${digits}`) * (bits & 1 ? -1n : 1n)
+    const size = this.#unsigned(bits >>> 1)
+    return bits & 1 ? -size : size
+  }
+
+  #unsigned(length: number): bigint {
+    if (length === 8) return this.#bytes.readBigUInt64LE(this.#skip(8))
+    return BigInt(`0x0${Buffer.from(this.#copy(length).reverse()).toString('hex')}`)
   }
 
   #string(): string {

@@ -22,6 +22,8 @@ import {
 const NOT_LATIN1 = /[\u0100-\uffff]/
 const SHORT_CHARACTERS = 24
 const MESSAGE_CHARACTERS_MAX = 400
+/** A bigint up to this, such as the nanoseconds of an Instant, is written without its digits. */
+const WORD_MAX = 2n ** 64n - 1n
 const FIRST_BYTES = 4096
 const SPARE_BYTES_MAX = 1024 * 1024
 /** Any reader's stack has room for this depth. */
@@ -284,7 +286,14 @@ class Writer {
 
   /** The sign and the length, then words of 64 bits, the lowest byte first. */
   #bigint(tag: number, value: bigint): void {
-    const digits = value === 0n ? '' : (value < 0n ? -value : value).toString(16)
+    const size = value < 0n ? -value : value
+    if (size > 0n && size <= WORD_MAX) {
+      this.#tagged(tag, 16 + Number(value < 0n))
+      this.#reserve(8)
+      this.#length = this.#bytes.writeBigUInt64LE(size, this.#length)
+      return
+    }
+    const digits = size === 0n ? '' : size.toString(16)
     const bytes = Math.ceil(digits.length / 16) * 8
     this.#tagged(tag, bytes * 2 + Number(value < 0n))
     this.#raw(Buffer.from(digits.padStart(bytes * 2, '0'), 'hex').reverse())

@@ -67,9 +67,20 @@ export function newError([className, name, message]: ErrorHead): Error {
 
 /** As `newError`, without the fields that its constructor sets. */
 export function blankError(head: ErrorHead): Error {
-  const error = newError(head)
+  const error = withoutStack(head)
   for (const key of Object.getOwnPropertyNames(error)) Reflect.deleteProperty(error, key)
   return error
+}
+
+/** Capturing a stack takes five times as long as the rest of an error. */
+function withoutStack(head: ErrorHead): Error {
+  const { stackTraceLimit } = Error
+  Reflect.set(Error, 'stackTraceLimit', 0)
+  try {
+    return newError(head)
+  } finally {
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit)
+  }
 }
 
 export function defineFields(error: Error, fields: Iterable<Field>): Error {
@@ -92,10 +103,8 @@ export function partsOfError(error: Error): ErrorParts {
   if (hasField(error, 'name') || (!isDom && name !== className)) add('name', name)
   // A new error has the members of its class, except for a `quota`, which its constructor is not given.
   const lost = className === 'QuotaExceededError' ? prototypes : prototypes.slice(0, -1)
-  return [
-    [className, name, message],
-    [...fields, ...inheritedFieldsOf(error, () => lost), ...fieldsOf(error)],
-  ]
+  if (lost.length > 0) fields.push(...inheritedFieldsOf(error, () => lost))
+  return [[className, name, message], fields.concat(fieldsOf(error))]
 }
 
 /** Those of an error, up to that of the nearest class that is kept. */
