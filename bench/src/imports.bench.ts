@@ -1,4 +1,5 @@
-// Whole processes that only import the bundle, beside an empty one. Earlier rounds have filled the cache of compiled code.
+// Whole processes that only import the bundle, beside an empty one. Earlier rounds have filled the cache of compiled
+// code.
 //
 //   node bench/dist/imports.bench.js [--rounds 15] [--beside CHECKOUT]
 //

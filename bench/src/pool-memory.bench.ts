@@ -1,5 +1,5 @@
-// The resident and private memory of a process with a pool of two threads, beside piscina. Each round of each side is a new
-// process.
+// The resident and private memory of a process with a pool of two threads, beside piscina. Each round of each side is a
+// new process.
 //
 //   node bench/dist/pool-memory.bench.js [--rounds 3]
 import { execFileSync } from 'node:child_process'
