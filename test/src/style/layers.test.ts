@@ -85,7 +85,7 @@ const EFFECTFUL = new Set([
   'sharedarraybuffer-ringbuffer',
 ])
 const MAY_IMPORT_NODE =
-  /^packages\/(bytes\/src\/(crc32c|re2)\.ts|metadata\/src\/security\/hashes\.ts|record-schemas\/src\/libraries\.ts|records\/src\/compression|protocol-codegen\/src\/(generate|sources)\.ts)/
+  /^packages\/(bytes\/src\/(crc32c|re2)\.ts|metadata\/src\/security\/hashes\.ts|record-schemas\/src\/(libraries|values\/generated-code)\.ts|records\/src\/compression|protocol-codegen\/src\/(generate|sources)\.ts)/
 
 t.test('every package has a rank', async (t) => {
   for (const { name, folder } of all) {

@@ -49,8 +49,8 @@ export class GeneratedFunction {
   }
 
   /**
-   * A function of `wire` and `form` that returns a plain object, whose fields `body` sets on `this`. A constructor makes
-   * it, since V8 may pretenure a literal.
+   * A function of `wire` and `form` that returns a plain object, whose fields `body` sets on `this`. A constructor
+   * makes that object, since V8 may pretenure a literal.
    */
   objectReader<Reader>(body: Code): Reader {
     return this.compile(js`
