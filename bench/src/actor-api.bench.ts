@@ -2,8 +2,8 @@
 // the others, and `pool` has two threads on each side. A load gives all its jobs at once; `numbers` and `objects` keep
 // 256 calls outstanding, and `lone` one. `module/start` starts the pool of a plain module. Arguments pick figures by
 // their beginning: `pool`, `one/text`. `--beside CHECKOUT` adds another built checkout as a side.
-// `threads/start` starts such a pool with threads of its own, in a running system. `threads/first-job` is the part of
-// that after `system.pool`, which an `idleTimeout` repeats.
+// `threads/start` starts such a pool with threads of its own, in a running system. `threads/first-job` is a first job
+// that comes after the pool's spare thread has ended, as after an `idleTimeout`.
 // `new` gives each round a pool with new threads. `--no-peers` leaves out piscina and comlink. `--rounds 3`.
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
@@ -21,6 +21,7 @@ const OUTSTANDING = 256
 const ROUND_MS = 500
 const MIB = 2 ** 20
 const THREADS_END_MS = 100
+const SPARE_END_MS = 1100
 const JOBS = new URL('./actor-api-jobs.js', import.meta.url)
 
 interface Side {
@@ -247,6 +248,7 @@ if (words.length === 0 || words.some((word) => word.startsWith('threads'))) {
   add('threads/start actorlog', () => starting((count) => openOnOwnThreads(system, count), 2))
   add('threads/first-job actorlog', async () => {
     const pool = await openOnOwnThreads(system, 2)
+    await pause(SPARE_END_MS)
     return starting(async () => pool, 2)
   })
   const piscina = SIDES['piscina']

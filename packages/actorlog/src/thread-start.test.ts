@@ -12,6 +12,7 @@ const bundled: typeof modules = await import(
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
 const BYTES_MAX = 440_000
+const OWN_THREAD_BYTES_MAX = 17_000
 const IMPORT_BYTES_MAX = 645_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
@@ -50,6 +51,25 @@ t.test('a thread loads only what its first job needs', async (t) => {
     builtins.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it)),
     [],
   )
+})
+
+t.test("a pool's own thread loads only its gate and its end besides", async (t) => {
+  const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
+  await using system = await bundled.System.start({ workers: 1 })
+  const chunksOf = async (options: modules.PoolOptions): Promise<string[]> => {
+    const pool = await system.pool<{ loaded(): [string[], string[]] }>(job, options)
+    const [all] = await pool.ask.loaded()
+    return all.filter((it) => /[\\/]bundle[\\/]code[\\/]/.test(it))
+  }
+  const shared = new Set(await chunksOf({}))
+  const further = [...new Set(await chunksOf({ threads: 1 })).difference(shared)]
+  t.same(further.map((it) => basename(it, '.js')).sort(), [
+    'runtime-actors-system-pools-on-demand',
+    'thread-gate',
+    'thread-requests',
+  ])
+  const bytes = further.reduce((sum, it) => sum + statSync(it).size, 0)
+  t.ok(bytes <= OWN_THREAD_BYTES_MAX, `${bytes} bytes`)
 })
 
 t.test('a caller without a cluster does not load the client', async (t) => {

@@ -84,6 +84,8 @@ export class Supervisor {
   readonly #children = new Map<string, Child>()
   readonly #heartbeats: NodeJS.Timeout
   readonly #spares: WorkerThread[]
+  /** The ends of the spares that no start has taken in time. */
+  readonly #spareEnds = new Set<Promise<void>>()
   #isClosing = false
 
   constructor(threads: readonly ThreadOptions[], options: SupervisorOptions) {
@@ -139,6 +141,13 @@ export class Supervisor {
     return child.starting
   }
 
+  /** Loads a spare worker for a start that is likely to follow. It ends unless a start takes it within `waitMs`. */
+  expectStart(waitMs: number): void {
+    if (!this.#wantsSpare()) return
+    const spare = this.#addSpare()
+    setTimeout(() => this.#endSpare(spare), waitMs).unref()
+  }
+
   /** Terminates a thread wherever it is; resolves when it has ended. Its restart policy applies. */
   async kill(name: string, error?: string): Promise<void> {
     const { life } = this.#child(name)
@@ -166,7 +175,7 @@ export class Supervisor {
   async close(): Promise<void> {
     this.#isClosing = true
     clearInterval(this.#heartbeats)
-    await Promise.all(this.#spares.map((spare) => spare.terminate()))
+    await Promise.all([...this.#spares.map((spare) => spare.terminate()), ...this.#spareEnds])
     const children = [...this.#children.values()].reverse()
     const exits: Promise<void>[] = []
     for (const { restartTimer, life } of children) {
@@ -229,15 +238,32 @@ export class Supervisor {
 
   /** Keeps a worker ready for the next restart, as loading modules takes most of its time. */
   #keepSpare(): void {
-    if (this.#isClosing || this.#spares.some((spare) => !spare.isGone)) return
     const children = [...this.#children.values()]
-    const isWanted = children.some(
+    const isCalm = children.every(({ starting, life }) => starting === undefined || life?.isReady)
+    if (isCalm && this.#wantsSpare()) this.#addSpare()
+  }
+
+  #wantsSpare(): boolean {
+    if (this.#isClosing || this.#spares.some((spare) => !spare.isGone)) return false
+    return [...this.#children.values()].some(
       ({ options }) =>
         options.restart?.onDeath === 'restart' && options.resourceLimits === undefined,
     )
-    const isCalm = children.every(({ starting, life }) => starting === undefined || life?.isReady)
+  }
+
+  #addSpare(): WorkerThread {
     const { module, entry, execArgv } = this.#options
-    if (isWanted && isCalm) this.#spares.push(new WorkerThread({ module, entry, execArgv }))
+    const spare = new WorkerThread({ module, entry, execArgv })
+    this.#spares.push(spare)
+    return spare
+  }
+
+  #endSpare(spare: WorkerThread): void {
+    const at = this.#spares.indexOf(spare)
+    if (at < 0) return
+    this.#spares.splice(at, 1)
+    const end = spare.terminate().finally(() => this.#spareEnds.delete(end))
+    this.#spareEnds.add(end)
   }
 
   #connectPeers(newcomer: Child): void {

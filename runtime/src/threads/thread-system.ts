@@ -254,6 +254,11 @@ export class ThreadSystem implements ActorSystem {
     this.#supervisor.add(thread)
   }
 
+  /** Has a spare worker load for the next `startNode`. The spare ends unless that comes within `waitMs`. @internal */
+  expectStart(waitMs: number): void {
+    this.#supervisor.expectStart(waitMs)
+  }
+
   /** Forgets a thread that is down: it no longer counts toward the limit of threads. */
   removeNode(node: string): void {
     this.#supervisor.remove(node)

@@ -266,6 +266,7 @@ export class WorkerThreads implements Workers {
       imports: this.imports,
       connected: () => this.#starts.keys(),
       start: (worker) => this.#startNew(worker),
+      expectStart: (waitMs) => this.#system.expectStart(waitMs),
       forget: (worker) => this.#system.removeNode(`${worker}`),
       kill: (worker, reason) => void this.kill(worker, reason),
     })

@@ -1,5 +1,6 @@
 // Pools with threads of their own. The jobs, hooks and services count their runs in shared memory.
 import { once } from 'node:events'
+import type { Worker } from 'node:worker_threads'
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { isAboutSpeed } from '../../api/events.ts'
@@ -263,9 +264,46 @@ t.test('killWorker restarts a thread of a pool, whose members keep running', asy
   await t.rejects(it.system.killWorker(3), { code: 'ACTOR_INVALID_ARGUMENT' })
 })
 
+/** The threads that the process creates during `work`. */
+async function threadsDuring<T>(work: () => Promise<T>): Promise<[T, Worker[]]> {
+  const threads: Worker[] = []
+  const note = (thread: Worker): void => void threads.push(thread)
+  process.on('worker', note)
+  return [await work().finally(() => process.off('worker', note)), threads]
+}
+
+const hasEnded = ({ threadId }: Worker): boolean => threadId === -1
+
+t.test('no spare is left once the first job has its thread', async (t) => {
+  await using it = await start()
+  const [{ threadId }, threads] = await threadsDuring(async () => {
+    const pool = await it.system.pool(MODULE, { threads: 1 })
+    return await pool.ask.where()
+  })
+  t.same(threads.map(hasEnded).slice(0, 1), [true], 'the check')
+  t.same(
+    threads.filter((thread) => !hasEnded(thread)).map((thread) => thread.threadId),
+    [threadId],
+  )
+  t.equal(it.count('opens'), 2)
+})
+
+t.test('a spare that no job takes ends, and has not loaded the module', async (t) => {
+  await using it = await start()
+  const [pool, threads] = await threadsDuring(() => it.system.pool(MODULE, { threads: 4 }))
+  t.equal(threads.length, 2, 'the check and one spare')
+  await eventually(() => threads.every(hasEnded), WAIT)
+  t.equal(it.count('opens'), 1)
+  t.equal(await pool.ask.run(0), 0)
+  t.same(it.events, [])
+})
+
 t.test('a thread that dies before it is up leaves the first job to its next start', async (t) => {
   await using it = await start()
-  const pool: Ref = await it.system.pool(stateless, 'pool', { threads: 1 })
+  const [pool, threads] = await threadsDuring<Ref>(() =>
+    it.system.pool(stateless, 'pool', { threads: 1 }),
+  )
+  await eventually(() => threads.every(hasEnded), WAIT)
   process.once('worker', (worker) => void worker.terminate())
   await pool.ask.run(0)
   t.same(it.runs(1), [1])

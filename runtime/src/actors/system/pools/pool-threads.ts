@@ -30,6 +30,8 @@ import { DISMISS, type PoolThreadProps, THREAD_ENDED, THREAD_ENDING } from './th
 
 /** How long a thread may take for its hooks and services once it has closed its gate. Jobs may be waiting. */
 const END_MS = 10_000
+/** From the check of a module on, a spare thread waits so long for the pool's first job. */
+const SPARE_MS = 1000
 const END_OVERDUE = `its hooks 'stop' and its services had not ended after ${END_MS} ms`
 
 /** What the threads of pools use of their system. */
@@ -40,6 +42,8 @@ export interface PoolThreadsHost {
   /** The threads that are up, without the main thread. */
   connected(): Iterable<number>
   start(worker: number): void
+  /** Has a spare thread load our own code for the next `start`, and end unless that comes within `waitMs`. */
+  expectStart(waitMs: Millis): void
   /** For a thread that has just ended. It does not restart. */
   forget(worker: number): void
   kill(worker: number, reason: string): void
@@ -145,7 +149,7 @@ export class PoolThreads {
     return workers
   }
 
-  /** Starts a reserved thread for one call, and ends it again. */
+  /** Starts a reserved thread for one call, and ends it again. Meanwhile a spare loads, so that a job need not wait. */
   async check<Result>(
     worker: number,
     label: string,
@@ -156,6 +160,7 @@ export class PoolThreads {
     if (thread === undefined || this.#isClosed) throw closedError()
     const run = thread.run ?? this.#start(thread)
     run.purpose = 'check'
+    this.#host.expectStart(SPARE_MS)
     const ended = run.ended.promise
     try {
       return await this.#host.endpoint.call<Result>(worker, label, service, ...args)

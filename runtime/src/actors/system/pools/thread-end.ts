@@ -83,16 +83,18 @@ class ThreadEnd {
   dismiss(): void {
     if (this.#gate.isClosed) return
     this.#isDismissed = true
-    this.#lookLater()
+    // `system.pool` waits for the end of the thread that has checked its module.
+    this.#lookIn(0)
   }
 
   #lookLater(): void {
     const delayMs = this.#isDismissed ? 0 : Math.ceil(this.#idleTimeoutMs / LOOKS_PER_TIMEOUT)
+    this.#lookIn(Math.min(TIMER_MS_MAX, Math.max(LOOK_MS_MIN, delayMs)))
+  }
+
+  #lookIn(delayMs: Millis): void {
     this.#timer?.cancel()
-    this.#timer = this.#host.endpoint.doors.timer(
-      Math.min(TIMER_MS_MAX, Math.max(LOOK_MS_MIN, delayMs)),
-      () => this.#look(),
-    )
+    this.#timer = this.#host.endpoint.doors.timer(delayMs, () => this.#look())
   }
 
   #look(): void {
