@@ -8,6 +8,7 @@ import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { nextTick } from '../../core/ticks.ts'
 import { inEmptyContext } from './async-context.ts'
+import { FirstTurns } from './first-turns.ts'
 import { Timers } from './timers.ts'
 
 /** An actor with work, a pool with jobs, or timers without a delay. */
@@ -21,6 +22,8 @@ const SLICE_MS = 2
 const ROUNDS_MS = 0.25
 /** Ends a turn under a clock that stands still. A pool or a stash may never run out of messages. */
 const SLICE_READINGS_MAX = 8192
+/** With fewer tasks in the queue, a child's first turn is a task like any other. */
+const FEW_TASKS = 32
 const RESOLVED = Promise.resolve()
 
 /** The run queue of one thread. Each task is in it at most once, which bounds it. */
@@ -43,6 +46,7 @@ export class RunQueue {
   readonly #clock: Clock
   readonly #flush: () => void
   readonly #tasks = new Fifo<Task>()
+  readonly #firstTurns = new FirstTurns(this)
   readonly #callbacks = new Fifo<() => void>()
   #sliceEndsAt: Millis = Number.NEGATIVE_INFINITY
   #roundsEndAt: Millis = Number.NEGATIVE_INFINITY
@@ -100,6 +104,12 @@ export class RunQueue {
   add(task: Task): void {
     this.#tasks.push(task)
     if (!this.#isAwake) this.#wake()
+  }
+
+  /** For a child that has handled no message yet. */
+  addFirstTurn(child: Task & { readonly depth: number }): void {
+    if (this.#tasks.count < FEW_TASKS && this.#firstTurns.isEmpty) this.add(child)
+    else this.#firstTurns.add(child, child.depth)
   }
 
   /** Calls `callback` before the next handler, and outside the code that is running. */

@@ -1,0 +1,109 @@
+// The order of children's first turns: small trees, siblings in order, and nobody left waiting.
+import t from 'tap'
+import { actor, System } from '../index.ts'
+import { FirstTurns } from './first-turns.ts'
+
+/** A run queue without rounds. Its clock moves only when a task moves it. */
+function queue() {
+  const tasks = []
+  const runQueue = { now: 0, add: (task) => void tasks.push(task) }
+  const turns = new FirstTurns(runQueue)
+  const counts = { waiting: 0, most: 0, ran: 0 }
+  const spawn = (depth, run) => {
+    counts.most = Math.max(counts.most, ++counts.waiting)
+    const child = {
+      run() {
+        counts.waiting--
+        counts.ran++
+        run()
+      },
+    }
+    turns.add(child, depth)
+  }
+  const tree = (depth, last, branches) => {
+    for (let at = 0; depth <= last && at < branches(depth); at++)
+      spawn(depth, () => tree(depth + 1, last, branches))
+  }
+  const runUntil = (isDone = () => false) => {
+    while (!isDone() && counts.ran < 500_000 && tasks.length > 0) tasks.shift().run()
+  }
+  return { runQueue, turns, counts, spawn, tree, runUntil }
+}
+
+for (const [shape, last, branches, total] of [
+  ['ten branches', 4, () => 10, 11_110],
+  ['two branches', 13, () => 2, 16_382],
+  ['one and ten branches in turn', 8, (depth) => (depth % 2 === 0 ? 10 : 1), 12_221],
+])
+  t.test(`few children of a tree with ${shape} wait at a time`, async (t) => {
+    const { turns, counts, tree, runUntil } = queue()
+    tree(1, last, branches)
+    runUntil()
+    t.same([counts.ran, turns.isEmpty], [total, true])
+    t.ok(counts.most < 300, `${counts.most} have waited`)
+  })
+
+t.test('a tree that is too large to end starves no earlier child', async (t) => {
+  const { counts, spawn, tree, runUntil } = queue()
+  let begun = 0
+  spawn(1, () => tree(2, 50, () => 2))
+  for (let at = 0; at < 19; at++) spawn(1, () => begun++)
+  runUntil(() => begun === 19)
+  t.equal(begun, 19, `after ${counts.ran} turns`)
+})
+
+t.test('a steady flow of deeper children does not hold up a tree', async (t) => {
+  const { counts, spawn, runUntil } = queue()
+  const again = () => spawn(5, again)
+  for (let at = 0; at < 8; at++) again()
+  let begun = 0
+  for (let at = 0; at < 1000; at++) spawn(1, () => begun++)
+  runUntil(() => begun === 1000)
+  t.ok(counts.ran < 5000, `${counts.ran} turns`)
+})
+
+t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
+  const { runQueue, counts, tree, runUntil } = queue()
+  let slowTurns = 0
+  const slow = {
+    run() {
+      slowTurns++
+      runQueue.now += 50
+      runQueue.add(slow)
+    },
+  }
+  runQueue.add(slow)
+  tree(1, 4, () => 10)
+  runUntil(() => counts.ran === 11_110)
+  t.ok(slowTurns < 20, `${slowTurns} turns`)
+})
+
+t.test('a tree of actors stays small, and its siblings begin in order', async (t) => {
+  t.capture(performance, 'now', () => 1)
+  await using system = await System.start({ workers: 0 })
+  let [alive, most] = [0, 0]
+  const misplaced = []
+  const begun = new Map()
+  const node = actor('node', {
+    state: () => {
+      most = Math.max(most, ++alive)
+    },
+    on: {
+      async count(_, levels) {
+        const place = begun.get(this.parent) ?? 0
+        begun.set(this.parent, place + 1)
+        if (this.id !== `${place}`) misplaced.push(this.id)
+        const length = levels === 0 ? 0 : 6
+        const counts = await Promise.all(
+          Array.from({ length }, (_, at) => this.spawn(node, `${at}`).ask.count(levels - 1)),
+        )
+        this.stop()
+        return counts.reduce((sum, each) => sum + each, 1)
+      },
+    },
+    stop: () => void alive--,
+  })
+  t.equal(await (await system.spawn(node, '0')).ask.count(5), 9331)
+  t.same(misplaced, [])
+  t.ok(most < 600, `${most} have lived at a time`)
+})

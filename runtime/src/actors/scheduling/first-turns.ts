@@ -1,0 +1,88 @@
+// The first turns of children, while many of them wait. In the order of their arrival, a tree would spawn all its
+// actors before the first of them ends. So they enter the run queue in batches, and each depth waits for those below.
+// Within a depth the order stays, so siblings begin in the order of their spawns.
+import type { Millis } from '@actorlog/io-interfaces'
+import { Fifo } from '../../core/fifo.ts'
+import type { RunQueue, Task } from './run-queue.ts'
+
+/** With a larger batch, more actors survive a young collection. */
+const BATCH = 4
+/** Beside slow actors a batch is larger, since each batch waits for a turn of all of them. */
+const BATCH_PER_OTHER_MS = 32
+/** Below a tree that grows without end, the deeper children are never done. */
+const PASSED_OVER_MAX = 4096
+
+/** The waiting children of one depth. */
+interface Level {
+  readonly depth: number
+  readonly waiting: Fifo<{ readonly child: Task; readonly since: number }>
+  /** The pass in which it had its last batch. */
+  servedIn: number
+}
+
+/** A task that is in the run queue for as long as a child waits here. Each child is here at most once. */
+export class FirstTurns implements Task {
+  readonly #runQueue: Pick<RunQueue, 'add' | 'now'>
+  /** The deepest first. None is empty. */
+  #levels: Level[] = []
+  #pass = 0
+  #passedAt: Millis = 0
+  /** How long the last two passes have waited for other tasks. A single long wait is a pause of the whole thread. */
+  #waitMs: Millis = 0
+  #earlierWaitMs: Millis = 0
+  readonly #measureWait: Task = {
+    run: () => {
+      this.#earlierWaitMs = this.#waitMs
+      this.#waitMs = this.#runQueue.now - this.#passedAt
+    },
+  }
+
+  constructor(runQueue: Pick<RunQueue, 'add' | 'now'>) {
+    this.#runQueue = runQueue
+  }
+
+  get isEmpty(): boolean {
+    return this.#levels.length === 0
+  }
+
+  add(child: Task, depth: number): void {
+    if (this.isEmpty) this.#runQueue.add(this)
+    this.#levelAt(depth).waiting.push({ child, since: this.#pass })
+  }
+
+  /** A depth gets a batch once all children that waited below it at its last batch have had theirs. */
+  run(): void {
+    const runQueue = this.#runQueue
+    const otherMs = Math.min(this.#waitMs, this.#earlierWaitMs)
+    const batch = BATCH + Math.floor(otherMs * BATCH_PER_OTHER_MS)
+    const pass = ++this.#pass
+    this.#passedAt = runQueue.now
+    runQueue.add(this.#measureWait)
+    let eldestBelow = Number.POSITIVE_INFINITY
+    for (const level of this.#levels) {
+      if (eldestBelow > level.servedIn || pass - level.servedIn > PASSED_OVER_MAX) {
+        level.servedIn = pass
+        this.#admit(level, batch)
+      }
+      eldestBelow = Math.min(eldestBelow, level.waiting.first?.since ?? eldestBelow)
+    }
+    this.#levels = this.#levels.filter(({ waiting }) => waiting.count > 0)
+    if (!this.isEmpty) runQueue.add(this)
+  }
+
+  #admit({ waiting }: Level, count: number): void {
+    for (let left = count; left > 0; left--) {
+      const next = waiting.shift()
+      if (next === undefined) return
+      this.#runQueue.add(next.child)
+    }
+  }
+
+  #levelAt(depth: number): Level {
+    const levels = this.#levels
+    for (const level of levels) if (level.depth === depth) return level
+    const added: Level = { depth, waiting: new Fifo(), servedIn: Number.NEGATIVE_INFINITY }
+    levels.splice(levels.findLastIndex((level) => level.depth > depth) + 1, 0, added)
+    return added
+  }
+}
