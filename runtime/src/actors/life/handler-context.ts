@@ -141,7 +141,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     options: ChildOptions & { input?: unknown } = {},
   ): Ref {
     checkIdentity(definition, id)
-    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], "A child's spawn()")
+    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker', 'near'], "A child's spawn()")
     if (this.#instance.isOver) throw this.#instance.endedError()
     const parent = this.#instance.cell
     const { name, behavior } = definition
@@ -174,7 +174,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
   #addChild(definition: AnyDefinition, parts: ActorParts, options: ChildOptions): Child {
     const parent = this.#instance.cell
     const { host, endpoint } = parent
-    if (options.worker !== undefined) {
+    if (options.worker !== undefined || options.near !== undefined) {
       const remote = host.openRemoteChildren()
       const worker = remote.threadOf(this.#instance, definition, options)
       if (worker !== endpoint.index) return remote.spawn(parent, definition, parts, worker)

@@ -53,6 +53,7 @@ import { settlesWithin, TIMER_MS_MAX, TimeLimit } from '../scheduling/time-limit
 import { checkProviders, type ServiceProvider } from '../services/service.ts'
 import { serviceSettingsOf } from '../services/thread-services.ts'
 import { Endpoint, MAIN, REPORT } from '../thread/endpoint.ts'
+import { chosenThreadOf } from '../thread/near.ts'
 import * as channels from '../thread/on-demand.ts'
 import { ThreadTable } from '../transport/thread-table.ts'
 import { packReusable, unpack } from '../values/packed.ts'
@@ -112,6 +113,8 @@ export interface SystemOptions extends Intercepted {
 export interface SpawnOptions extends SpawnSettings {
   /** The worker thread, from 1, or 0 for your own thread. Default: the worker with the fewest actors. */
   readonly worker?: number
+  /** In place of `worker`: the thread of this actor, where messages between the two cost least. */
+  readonly near?: Ref<unknown>
 }
 
 /** The parts of a started system. */
@@ -219,9 +222,9 @@ export class System implements AsyncDisposable {
     options: SpawnOptions & { input?: unknown } = {},
   ): Promise<Ref> {
     checkIdentity(definition, id)
-    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker'], 'spawn()')
+    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker', 'near'], 'spawn()')
     checkNoDecider(options)
-    const { worker } = options
+    const worker = chosenThreadOf(this.#endpoint, options)
     const settings = settingsOf(definition.behavior, options)
     if (worker === MAIN) {
       this.checkServices(definition)

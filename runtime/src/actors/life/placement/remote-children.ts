@@ -3,6 +3,7 @@ import type { Address } from '../../api/address.ts'
 import { checkInteger, checkNoDecider, invalid } from '../../api/options.ts'
 import type { AnyDefinition, ChildOptions } from '../../definitions/definition.ts'
 import { MAIN } from '../../thread/endpoint.ts'
+import { chosenThreadOf } from '../../thread/near.ts'
 import { type Thrown, unpackThrown } from '../../values/thrown.ts'
 import type { ActorParts, Cell, Child } from '../cell.ts'
 import type { Host } from '../host.ts'
@@ -56,10 +57,10 @@ export class RemoteChildren {
     return this.#children.get(key)
   }
 
-  /** The thread for a child with the option `worker`. It checks the same wherever the child lands. */
+  /** The thread for a child with the option `worker` or `near`. It checks the same wherever the child lands. */
   threadOf(parent: Instance, definition: AnyDefinition, options: ChildOptions): number {
     const { index, options: system } = this.#host.endpoint
-    const { worker } = options
+    const worker = chosenThreadOf(this.#host.endpoint, options)
     checkNoDecider(options)
     if (worker !== 'spread' && typeof worker !== 'number')
       throw invalid(`'worker' takes the number of a thread or 'spread', not '${worker}'.`)
@@ -67,7 +68,7 @@ export class RemoteChildren {
     if (needsMainThread(this.#host, definition)) return index
     if (index > system.workers)
       throw invalid(
-        "The children of a pool with threads of its own stay there. Leave out 'worker'.",
+        "The children of a pool with threads of its own stay there. Leave out 'worker' and 'near'.",
       )
     if (worker !== MAIN || index !== MAIN) this.#host.definitions.moduleOf(definition)
     if (worker !== 'spread') {
