@@ -2,11 +2,13 @@
 // and beside a peer or a floor. Each side of each round is a new process, whose programs are in bench/clients/features.
 // The figures are operations for a second of its CPU time, without that of the brokers.
 //
-//   node bench/dist/features.bench.js [--only GROUP_OR_LOAD,…] [--rounds 3]
+//   node bench/dist/features.bench.js [--only GROUP_OR_LOAD,…] [--rounds 3] [--beside CHECKOUT]
+//
+// `--beside` adds the bundle of another built checkout as a side, with the same brokers.
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { env, execPath } from 'node:process'
 import { fileURLToPath } from 'node:url'
 import { parseArgs } from 'node:util'
@@ -30,7 +32,7 @@ interface Load {
   /** The file of its programs, which says what a size counts. */
   readonly group: 'schemas' | 'pipes' | 'states' | 'actors'
   readonly name: string
-  readonly sizes: readonly [small: number, large: number]
+  readonly sizes: readonly [small: number] | readonly [small: number, large: number]
 }
 
 const LOADS: readonly Load[] = [
@@ -42,17 +44,26 @@ const LOADS: readonly Load[] = [
   { group: 'pipes', name: 'consume-lines', sizes: [1_000, 500_000] },
   { group: 'pipes', name: 'produce-lines', sizes: [1_000, 500_000] },
   { group: 'states', name: 'entity-write', sizes: [1, 140] },
+  // With the large state, a long run would write gigabytes.
+  { group: 'states', name: 'entity-write-long', sizes: [1] },
   { group: 'states', name: 'entity-read', sizes: [1, 140] },
+  { group: 'states', name: 'entity-read-long', sizes: [1] },
   { group: 'states', name: 'processor', sizes: [1, 140] },
+  { group: 'states', name: 'processor-long', sizes: [1, 140] },
   { group: 'actors', name: 'durable-events', sizes: [2_000, 20_000] },
   { group: 'actors', name: 'durable-spawns', sizes: [300, 3_000] },
   { group: 'actors', name: 'results', sizes: [10, 100_000] },
 ]
 
 const { values } = parseArgs({
-  options: { only: { type: 'string' }, rounds: { type: 'string', default: '3' } },
+  options: {
+    beside: { type: 'string' },
+    only: { type: 'string' },
+    rounds: { type: 'string', default: '3' },
+  },
 })
 const rounds = wholeNumber('rounds', values.rounds)
+const beside = values.beside === undefined ? undefined : resolve(values.beside)
 const known = new Set(LOADS.flatMap(({ group, name }) => [group, name]))
 const wanted = values.only?.split(',') ?? [...known]
 if (!wanted.every((it) => known.has(it))) throw new Error(`--only takes ${[...known].join(', ')}`)
@@ -80,12 +91,17 @@ async function measure({ folder }: InstalledPackage, cluster: StartedCluster): P
   for (const { group, name, sizes } of loads) {
     for (const size of sizes) {
       const row = `${name} ${size}`
-      for (const side of ['actorlog', 'other']) {
+      const figureOf = (side: string, more: NodeJS.ProcessEnv = {}): Figure => {
         const words = [SIDE, group, name, String(size), side]
-        const round = (): number => Number(execFileSync(execPath, words, options))
-        figures[`${row} ${side}`] = { unit: 'per CPU-s', round }
+        const own = { ...options, env: { ...options.env, ...more } }
+        return { unit: 'per CPU-s', round: () => Number(execFileSync(execPath, words, own)) }
       }
+      figures[`${row} actorlog`] = figureOf('actorlog')
+      if (beside !== undefined)
+        figures[`${row} beside`] = figureOf('actorlog', { BENCH_CHECKOUT: beside })
+      figures[`${row} other`] = figureOf('other')
       ratios[row] = [`${row} actorlog`, `${row} other`]
+      ratios[`${row} / beside`] = [`${row} actorlog`, `${row} beside`]
     }
   }
   const details = {

@@ -3,8 +3,18 @@ import { randomUUID } from 'node:crypto'
 import { createRequire } from 'node:module'
 import { cpuUsage, cwd, env } from 'node:process'
 
-export const installed = createRequire(`${cwd()}/`)
+const requireInstalled = createRequire(`${cwd()}/`)
+/** The package of another checkout, which takes the place of the installed one. */
+const otherPackage = env.BENCH_CHECKOUT && `${env.BENCH_CHECKOUT}/packages/actorlog`
+const BUNDLE_FILES = { actorlog: 'index.js', 'actorlog/actors': 'actors.js' }
+
+export const commandLine = `${otherPackage ?? `${cwd()}/node_modules/actorlog`}/bin/actorlog.js`
 export const brokers = env.KAFKA_BROKERS
+
+export function installed(name) {
+  const file = otherPackage && BUNDLE_FILES[name]
+  return requireInstalled(file ? `${otherPackage}/dist/bundle/${file}` : name)
+}
 
 export function newName() {
   return `bench-${randomUUID()}`

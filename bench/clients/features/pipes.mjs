@@ -2,9 +2,8 @@
 import assert from 'node:assert/strict'
 import { execFileSync } from 'node:child_process'
 import { readFileSync } from 'node:fs'
-import { brokers, connect, newTopic, position } from './measure.mjs'
+import { brokers, commandLine, connect, newTopic, position } from './measure.mjs'
 
-const ACTORLOG = 'node_modules/.bin/actorlog'
 /** Linux's USER_HZ. */
 const TICKS_PER_SECOND = 100
 const TICKS_AT_LEAST = 30
@@ -62,11 +61,11 @@ function producing(program, wordsOf) {
 
 export const LOADS = {
   'consume-lines': {
-    actorlog: consuming(ACTORLOG, (topic) => ['consume', topic, '-e', '-f', '%v\\n']),
+    actorlog: consuming(commandLine, (topic) => ['consume', topic, '-e', '-f', '%v\\n']),
     other: consuming('kcat', (it) => ['-C', '-e', '-q', '-X', 'fetch.wait.max.ms=10', '-t', it]),
   },
   'produce-lines': {
-    actorlog: producing(ACTORLOG, (topic) => ['produce', topic]),
+    actorlog: producing(commandLine, (topic) => ['produce', topic]),
     other: producing('kcat', (topic) => ['-P', '-t', topic]),
   },
 }

@@ -13,9 +13,12 @@ import {
 } from './measure.mjs'
 
 const CALLS = 5_000
+/** Most of a short run's time is V8's warm-up, which hardly shows in a long one. */
+const LONG_CALLS = 60_000
 const OPEN_CALLS = 50
 const ENTITIES = 10
 const RECORDS = 50_000
+const LONG_RECORDS = 300_000
 const KEYS = 100
 const COMMIT_MS = 100
 
@@ -23,7 +26,7 @@ async function startSystem(cluster) {
   return installed('actorlog/actors').System.start({ workers: 0, cluster })
 }
 
-function entityCalls(message) {
+function entityCalls(message, calls) {
   return async (size) => {
     const basket = installed('actorlog/actors').entity(newName(), {
       partitions: 1,
@@ -44,19 +47,19 @@ function entityCalls(message) {
     await system.run(basket)
     const refOf = (number) => system.entity(basket, `basket-${number % ENTITIES}`)
     for (let number = 0; number < ENTITIES; number++) await refOf(number).ask.fill()
-    return measuredCalls(CALLS, OPEN_CALLS, async (number) => {
+    return measuredCalls(calls, OPEN_CALLS, async (number) => {
       assert.equal(await refOf(number).ask[message](), size)
     })
   }
 }
 
 /** As a service with a database: it parses the state, and sends the new one or a short record. */
-function floorCalls(message) {
+function floorCalls(message, calls) {
   return async (size) => {
     const cluster = await connect()
     const [topic, producer] = [await newTopic(cluster), cluster.producer()]
     const stored = Array(ENTITIES).fill(JSON.stringify({ visits: 0, positions: positions(size) }))
-    return measuredCalls(CALLS, OPEN_CALLS, async (number) => {
+    return measuredCalls(calls, OPEN_CALLS, async (number) => {
       const at = number % ENTITIES
       const state = JSON.parse(stored[at])
       assert.equal(state.positions.length, size)
@@ -67,19 +70,19 @@ function floorCalls(message) {
   }
 }
 
-async function backlog(cluster) {
+async function backlog(cluster, count) {
   const { codec, topic } = installed('actorlog')
   const input = topic(await newTopic(cluster), { key: codec.string, value: codec.json() })
   const recordOf = (_, number) => ({ key: `key-${number % KEYS}`, value: position(number) })
-  await cluster.producer().sendAll(input, Array.from({ length: RECORDS }, recordOf))
+  await cluster.producer().sendAll(input, Array.from({ length: count }, recordOf))
   return input
 }
 
-async function processor(size) {
+async function processor(size, count) {
   const cluster = await connect()
-  const [input, system] = [await backlog(cluster), await startSystem(cluster)]
-  let left = RECORDS
-  return measured(RECORDS, async () => {
+  const [input, system] = [await backlog(cluster, count), await startSystem(cluster)]
+  let left = count
+  return measured(count, async () => {
     await new Promise((resolve, reject) => {
       const totals = installed('actorlog/actors').processor(newName(), {
         input,
@@ -97,13 +100,13 @@ async function processor(size) {
 }
 
 /** It keeps the states in a Map, and writes those that have changed in a transaction. */
-async function floorProcessor(size) {
+async function floorProcessor(size, count) {
   const cluster = await connect()
-  const [input, changelog] = [await backlog(cluster), await newTopic(cluster)]
+  const [input, changelog] = [await backlog(cluster, count), await newTopic(cluster)]
   const producer = cluster.producer({ transactionalId: changelog })
   const [states, changed] = [new Map(), new Set()]
-  let [left, committedAt] = [RECORDS, performance.now()]
-  return measured(RECORDS, async () => {
+  let [left, committedAt] = [count, performance.now()]
+  return measured(count, async () => {
     const consumer = cluster.consumer({ group: changelog, topics: input })
     for await (const { records } of consumer.batches()) {
       for (const { key, value } of records) {
@@ -122,8 +125,22 @@ async function floorProcessor(size) {
   })
 }
 
+function entityLoad(message, calls) {
+  return { actorlog: entityCalls(message, calls), other: floorCalls(message, calls) }
+}
+
+function processorLoad(count) {
+  return {
+    actorlog: (size) => processor(size, count),
+    other: (size) => floorProcessor(size, count),
+  }
+}
+
 export const LOADS = {
-  'entity-write': { actorlog: entityCalls('write'), other: floorCalls('write') },
-  'entity-read': { actorlog: entityCalls('read'), other: floorCalls('read') },
-  processor: { actorlog: processor, other: floorProcessor },
+  'entity-write': entityLoad('write', CALLS),
+  'entity-write-long': entityLoad('write', LONG_CALLS),
+  'entity-read': entityLoad('read', CALLS),
+  'entity-read-long': entityLoad('read', LONG_CALLS),
+  processor: processorLoad(RECORDS),
+  'processor-long': processorLoad(LONG_RECORDS),
 }

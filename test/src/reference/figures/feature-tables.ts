@@ -16,13 +16,21 @@ type Inputs = Readonly<Record<number, string>>
 
 const LINES: Inputs = { 1000: '1,000 lines', 500000: '500,000 lines' }
 const STATES: Inputs = { 1: 'A state of 100 bytes', 140: 'A state of 10 kB' }
+const LONG_CALLS: Inputs = { 1: 'A state of 100 bytes, 60,000 calls' }
+const LONG_RECORDS: Inputs = {
+  1: 'A state of 100 bytes, 300,000 records',
+  140: 'A state of 10 kB, 300,000 records',
+}
 
 const LOADS: readonly (readonly [name: string, label: string, other: string, inputs: Inputs])[] = [
   ['consume-lines', '`consume` into a pipe', 'kcat', LINES],
   ['produce-lines', '`produce` from a pipe', 'kcat', LINES],
   ['entity-write', "An entity's write", 'its floor', STATES],
+  ['entity-write-long', "An entity's write", 'its floor', LONG_CALLS],
   ['entity-read', "An entity's `readOnly` call", 'its floor', STATES],
+  ['entity-read-long', "An entity's `readOnly` call", 'its floor', LONG_CALLS],
   ['processor', "A processor's record", 'its floor', STATES],
+  ['processor-long', "A processor's record", 'its floor', LONG_RECORDS],
   [
     'durable-events',
     "A durable actor's event",
@@ -62,7 +70,9 @@ function otherOf(verb: string, format: string, library: string): string {
 }
 
 export function features(run: StoredRun): string {
-  const rows = LOADS.flatMap(([name, label, other, inputs]) =>
+  // A stored run may be older than the long loads.
+  const stored = LOADS.filter(([name]) => !name.endsWith('-long') || run.has(`${name} 1 actorlog`))
+  const rows = stored.flatMap(([name, label, other, inputs]) =>
     Object.entries(inputs).map(([size, input]) => [
       label,
       input,
