@@ -43,12 +43,10 @@ export interface TopicState {
   }[]
 }
 
-export function sendPaths({ dataFolders, thread }: BrokerView, { doors }: BaseContext): SendPath[] {
+export function sendPaths({ dataFolders }: BrokerView, { doors }: BaseContext): SendPath[] {
   if (doors.sendPathOf === undefined)
     return [{ path: 'copy', reason: 'the files or the sockets are in memory' }]
   const paths = dataFolders.map(doors.sendPathOf)
-  if (thread.count > 1 && paths.some(({ path }) => path === 'sendfile'))
-    paths.push({ path: 'copy', reason: 'for partitions on further threads of the broker' })
   return [...new Map(paths.map((each) => [each.reason, each])).values()]
 }
 

@@ -50,7 +50,7 @@ import { findOffset, findSegmentOffsets } from './offset-search.ts'
 import { type PartitionReport, partitionReport } from './partition-report.ts'
 import { Readers } from './readers.ts'
 import { nearerElsewhere, obstacle, read, unreadable } from './reading.ts'
-import { ReplicaLog } from './replica-log.ts'
+import { type Regions, ReplicaLog } from './replica-log.ts'
 import type { SyncQueue } from './sync-queue.ts'
 import { type ThreadLogs, threadLogs } from './thread-logs.ts'
 import { TransactionalAppends } from './transactional-appends.ts'
@@ -327,7 +327,7 @@ export class PartitionActor implements Actor<Own> {
     const { brokerId } = this.#props.view
     const nearest = this.#leading?.nearestReplica(fetch) ?? brokerId
     if (nearest !== brokerId) return nearerElsewhere(nearest, replica)
-    const result = read(fetch, replica, this.#regionEventsFor(fetch, context))
+    const result = read(fetch, replica, this.#regionsFor(fetch, context))
     // Also a reader that never waits: its session reads this partition again only when it is notified.
     if (result.sizeBytes < Math.max(1, fetch.minBytes ?? 1)) this.#readers.watch(fetch)
     else if (result.caughtUpOffset >= 0) this.#readers.caughtUp(fetch)
@@ -335,10 +335,10 @@ export class PartitionActor implements Actor<Own> {
     return result
   }
 
-  /** A region is read by the thread that may change its log, so only replicas on the connections' thread give any. */
-  #regionEventsFor(fetch: PartitionFetch, context: Context<Own>): RegionEvents | undefined {
-    const takesRegions = fetch.regionBytesMin !== undefined && fetch.replicaId < 0
-    if (!takesRegions || this.#props.view.thread.index !== 0) return undefined
+  /** The connections are on the first thread, so a replica on another one lends its regions. */
+  #regionsFor(fetch: PartitionFetch, context: Context<Own>): Regions | undefined {
+    if (fetch.regionBytesMin === undefined || fetch.replicaId >= 0) return undefined
+    if (this.#props.view.thread.index !== 0) return 'lent'
     if (this.#regionEvents !== undefined) return this.#regionEvents
     const meter = ThreadMeter.of(context)
     const failed = context.device('regionFailed')

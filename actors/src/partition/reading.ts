@@ -9,10 +9,9 @@ import {
   lineage,
   readBound,
 } from '@actorlog/replication'
-import type { RegionEvents } from '@actorlog/storage'
 import type { PushedRecords } from '../protocols/fetch-protocol.ts'
 import type { PartitionFetch, PartitionFetched } from '../protocols/partition-protocol.ts'
-import type { LogRead, ReplicaLog } from './replica-log.ts'
+import type { LogRead, Regions, ReplicaLog } from './replica-log.ts'
 
 const AGREES = { epoch: -1, endOffset: -1 }
 
@@ -56,16 +55,16 @@ export function obstacle(
   return offsetError === errorCodes.NONE ? undefined : fetched(offsetError, replica)
 }
 
-/** Reads from the given offset up to what the reader may see. With `events`, the result may be a region. */
+/** Reads from the given offset up to what the reader may see. With `regions`, the result may be a region. */
 export function read(
   fetch: PartitionFetch,
   replica: ReadReplica,
-  events?: RegionEvents,
+  regions?: Regions,
 ): PartitionFetched {
   const { data } = replica
   const { log } = data
   const upTo = readBound(fetch, log)
-  const found = data.read(fetch, upTo, events)
+  const found = data.read(fetch, upTo, regions)
   if (found === undefined) return fetched(errorCodes.CORRUPT_MESSAGE, replica)
   const { views, region, sizeBytes, endOffset } = found
   const abortedTransactions = fetch.readCommitted
@@ -88,6 +87,7 @@ export function read(
     isAtLimit,
     views,
     region,
+    lentRegion: found.lentRegion,
     regionEnd: found.regionEnd,
     sizeBytes,
     endOffset,
@@ -143,6 +143,7 @@ export function unreadable(errorCode: number): PartitionFetched {
     isAtLimit: false,
     records: [],
     region: undefined,
+    lentRegion: undefined,
     sizeBytes: 0,
     isLent: false,
   }
@@ -198,6 +199,7 @@ function fetched(
     isAtLimit: found.isAtLimit,
     records: found.views,
     region: found.region,
+    lentRegion: found.lentRegion,
     sizeBytes: found.sizeBytes,
     isLent: found.isLent,
   }

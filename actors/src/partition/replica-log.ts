@@ -16,7 +16,14 @@ import {
   validateBatch,
 } from '@actorlog/records'
 import type { Block, Memory } from '@actorlog/runtime'
-import type { AppendResult, Log, LogRegion, RegionEvents } from '@actorlog/storage'
+import type {
+  AppendResult,
+  LentRegion,
+  Log,
+  LogRegion,
+  LogSlice,
+  RegionEvents,
+} from '@actorlog/storage'
 import type {
   AppendAnswer,
   AppendRequest,
@@ -49,11 +56,15 @@ export interface LogRead {
   readonly views: readonly Uint8Array[]
   /** In place of the views. */
   readonly region?: LogRegion | undefined
+  readonly lentRegion?: LentRegion | undefined
   readonly regionEnd?: number | undefined
   readonly sizeBytes: number
   /** The offset after the last record; -1 without any, or if a region does not know it. */
   readonly endOffset: number
 }
+
+/** How a replica gives regions: `lent` to another thread, or else with these events. */
+export type Regions = RegionEvents | 'lent'
 
 const NOTHING_READ: LogRead = { views: [], sizeBytes: 0, endOffset: -1 }
 
@@ -141,7 +152,7 @@ export class ReplicaLog {
    * Serves records from the memory in which they arrived, if still there; else from the file. A borrowing follower does
    * not check CRCs again, so it only gets intact batches; undefined when there is none.
    */
-  read(fetch: PartitionFetch, upTo: number, events?: RegionEvents): LogRead | undefined {
+  read(fetch: PartitionFetch, upTo: number, regions?: Regions): LogRead | undefined {
     const { fetchOffset, minOneBatch, borrows = false, replicaId } = fetch
     // More could not pass to a reader on another thread.
     const maxBytes = Math.min(fetch.maxBytes, BATCH_BYTES_MAX)
@@ -151,11 +162,8 @@ export class ReplicaLog {
     const slice = this.log.read(fetchOffset, { maxBytes, upTo, minOneBatch })
     if (slice === undefined || slice.sizeBytes === 0) return NOTHING_READ
     const isLarge = slice.sizeBytes >= (fetch.regionBytesMin ?? Number.POSITIVE_INFINITY)
-    const inFile = isLarge && events !== undefined ? slice.region(events) : undefined
-    if (inFile !== undefined) {
-      const { region, endOffset, nextOffset } = inFile
-      return { views: [], region, sizeBytes: region.length, endOffset, regionEnd: nextOffset }
-    }
+    const inFile = isLarge && regions !== undefined ? regionOf(slice, regions) : undefined
+    if (inFile !== undefined) return inFile
     if (borrows) this.#readBlock = this.#arena.allocate(slice.sizeBytes, READING_SHARE_MAX)
     const target = this.#readBlock?.bytes ?? Buffer.allocUnsafeSlow(slice.sizeBytes)
     const { sizeBytes: filled, endOffset } = slice.readInto(target)
@@ -250,6 +258,21 @@ export class ReplicaLog {
     if (codec === 'gzip') return config.compressionGzipLevel
     if (codec === 'lz4') return config.compressionLz4Level
     return codec === 'zstd' ? config.compressionZstdLevel : undefined
+  }
+}
+
+function regionOf(slice: LogSlice, regions: Regions): LogRead | undefined {
+  const own = regions === 'lent' ? undefined : slice.region(regions)
+  const lent = regions === 'lent' ? slice.lend() : undefined
+  const found = own ?? lent
+  if (found === undefined) return undefined
+  return {
+    views: [],
+    region: own?.region,
+    lentRegion: lent?.region,
+    sizeBytes: found.region.length,
+    endOffset: found.endOffset,
+    regionEnd: found.nextOffset,
   }
 }
 

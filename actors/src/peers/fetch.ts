@@ -41,6 +41,7 @@ import type { PartitionFetched } from '../protocols/partition-protocol.ts'
 import type { BrokerView } from '../view/broker-view.ts'
 import { targetKey } from '../view/partition-key.ts'
 import { ThreadMeter } from '../view/thread-meter.ts'
+import { BorrowedReads, type SweepMessages } from './borrowed-reads.ts'
 import { fetchAnswerOf, replicaAnswerOf } from './fetch-answer.ts'
 import { fetchCodec } from './fetch-codec.ts'
 import {
@@ -94,7 +95,7 @@ export interface WaitingRead {
   readonly replicaId: number
 }
 
-interface Own extends FetchProtocol {
+interface Own extends FetchProtocol, SweepMessages {
   read(message: PartitionFetched & { readonly carry: ReadCarry }): void
   deadlineDue(message: object): void
   throttleDue(message: object): void
@@ -141,6 +142,7 @@ export class FetchActor implements Actor<Own> {
   readonly #readSpace = new ReadSpace()
   readonly #pushed = new PushedReads()
   #isPushedDueSet = false
+  readonly #borrowed = new BorrowedReads()
   /** Partitions with throttled followers. */
   readonly #throttled = new Set<string>()
   /** Consumers may be sent to followers (KIP-392), and then wait for the high watermark there. */
@@ -176,6 +178,8 @@ export class FetchActor implements Actor<Own> {
       case 'pushedDue':
         this.#isPushedDueSet = false
         return this.#pushed.clear()
+      case 'sweepDue':
+        return this.#borrowed.sweep(context)
       case 'throttleDue': {
         const keys = [...this.#throttled]
         this.#throttled.clear()
@@ -443,11 +447,21 @@ export class FetchActor implements Actor<Own> {
 
   #take(carry: ReadCarry, read: PartitionFetched, context: Context<Own>): void {
     const { fetch, plan, target, isThrottled } = carry
+    if (!this.#borrowed.take(read, context)) return this.#readCopy(carry, context)
     this.#readSpace.hold(read, context.arena, fetch.options.replicaId >= 0)
     // A throttled partition is due again once its quota allows.
     if (isThrottled) plan.take(target, { ...read, isWithheld: false })
     else if (!this.#postpones(fetch, target, read, context.now)) plan.take(target, read)
     if (--fetch.awaited === 0) this.#readNext(fetch, context)
+  }
+
+  /** Reads a partition again, as its region cannot be sent. */
+  #readCopy(carry: ReadCarry, context: Context<Own>): void {
+    const { plan, target } = carry
+    const partition = this.#view.partition(target.topicId, target.want.partition)
+    if (partition === undefined)
+      return this.#take(carry, unreadable(errorCodes.NOT_LEADER_OR_FOLLOWER), context)
+    context.ask(partition, { ...plan.ask(target), regionBytesMin: undefined }, 'read', { carry })
   }
 
   /** Whether the read has only a high watermark for a follower, which can wait. */

@@ -11,6 +11,7 @@ const NO_BYTES = new Uint8Array(0)
 /** A partition's reply that is kept beyond its message. */
 export interface HeldRead extends PartitionFetched {
   records: readonly Uint8Array[]
+  region?: PartitionFetched['region']
   /** The memory or the region of the records: each block is released once. */
   blocks?: readonly Block[]
 }

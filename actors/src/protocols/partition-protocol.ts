@@ -4,7 +4,7 @@
 import type { PartitionImage } from '@actorlog/metadata'
 import type { RecordError } from '@actorlog/records'
 import type { FollowerBroker, SegmentOffsets, SegmentQuery } from '@actorlog/replication'
-import type { AbortedTransaction, LogRegion, ProducerView } from '@actorlog/storage'
+import type { AbortedTransaction, LentRegion, LogRegion, ProducerView } from '@actorlog/storage'
 import type { CleaningAnswer, CleaningOrder } from './cleaning-protocol.ts'
 
 /** Records for the leader, and when they count as written. */
@@ -87,8 +87,10 @@ export interface PartitionFetched {
   /** The read has returned records, and has left further records behind. */
   readonly isAtLimit: boolean
   readonly records: readonly Uint8Array[]
-  /** In place of `records`, and never between threads. The reader releases it. */
+  /** In place of `records`, from a replica on the first thread. The reader releases it. */
   readonly region?: LogRegion | undefined
+  /** In place of `records`, from a replica on a further thread. */
+  readonly lentRegion?: LentRegion | undefined
   /** The offset after the region's records, for the history. */
   readonly regionEnd?: number | undefined
   readonly sizeBytes: number

@@ -2,7 +2,7 @@
 import { totalmem } from 'node:os'
 import { outlines } from '@actorlog/actors/outlines'
 import { uuidFromBytes } from '@actorlog/bytes'
-import { newDiskMemory } from '@actorlog/io-interfaces'
+import { newDiskMemory, newFileChanges } from '@actorlog/io-interfaces'
 import { NodeRandom, nodeFiles } from '@actorlog/io-node'
 import { BATCH_BYTES_MAX } from '@actorlog/records'
 import { ThreadSystem } from '@actorlog/runtime'
@@ -19,8 +19,8 @@ import { type NodeChanges, processTime } from './host.ts'
 import { nodeName } from './member.ts'
 import { OperationError } from './operation-error.ts'
 import { threadNames, threadsPerBroker } from './thread-count.ts'
-import type { DoorOptions } from './thread-module.ts'
-import { type Mutex, newMutex, resetMutex } from './thread-mutex.ts'
+import type { DoorOptions, SharedByThreads } from './thread-module.ts'
+import { newMutex, resetMutex } from './thread-mutex.ts'
 
 /** Rings join at most 30 threads, and one of them is the caller's. */
 const THREADS_MAX = 29
@@ -58,9 +58,9 @@ export async function startThreads(
   const diskNames = options.folder === undefined ? undefined : diskNamesOf(homes, () => nodeFiles)
   const count = threadsPerBroker(options)
   const threadsOf = threadNames(homes, count)
-  const mutexes = new Map(homes.map(({ id }) => [nodeName(id), newMutex()]))
-  const all = [...mutexes].flatMap(([node, mutex]) =>
-    threadsOf(node).map((name) => ({ name, mutex })),
+  const sharedOf = new Map(homes.map(({ id }) => [nodeName(id), newShared(count)]))
+  const all = [...sharedOf].flatMap(([node, shared]) =>
+    threadsOf(node).map((name) => ({ name, shared })),
   )
   if (all.length > THREADS_MAX) throw new RangeError(tooManyThreads(all.length))
   const hooks = process.env['ACTORLOG_FAULT_HOOKS'] === 'off' ? undefined : new ClusterHooks()
@@ -71,10 +71,10 @@ export async function startThreads(
     places[place] = name
     return { openFiles, place }
   }
-  const threads = all.map(({ name, mutex }) => ({
+  const threads = all.map(({ name, shared }) => ({
     name,
     doors: {
-      ...doorsOf(options, all.length, mutex),
+      ...doorsOf(options, all.length, shared),
       counts: countsFor(name),
       hooks: hooks?.channelFor(name),
       progress,
@@ -100,15 +100,15 @@ export async function startThreads(
     files: nodeFiles,
     add: ({ id }) => {
       const node = nodeName(id)
-      const needed = [...mutexes.keys(), node].flatMap(threadsOf).length
+      const needed = [...sharedOf.keys(), node].flatMap(threadsOf).length
       if (needed > THREADS_MAX) throw new OperationError('LIMIT_REACHED', tooManyThreads(needed))
-      const mutex = newMutex()
-      mutexes.set(node, mutex)
+      const shared = newShared(count)
+      sharedOf.set(node, shared)
       for (const name of threadsOf(node))
         system.addNode({
           name,
           doors: {
-            ...doorsOf(options, needed, mutex),
+            ...doorsOf(options, needed, shared),
             counts: countsFor(name),
             hooks: hooks?.channelFor(name),
             progress,
@@ -116,7 +116,7 @@ export async function startThreads(
         })
     },
     remove: ({ id }) => {
-      mutexes.delete(nodeName(id))
+      sharedOf.delete(nodeName(id))
       for (const name of threadsOf(nodeName(id))) {
         system.removeNode(name)
         places[places.indexOf(name)] = undefined
@@ -135,8 +135,10 @@ export async function startThreads(
     resume: (node: string) => system.resumeNode(node),
   }
   const starting = (node: string): void => {
-    const mutex = mutexes.get(node)
-    if (mutex !== undefined) resetMutex(mutex)
+    const shared = sharedOf.get(node)
+    if (shared === undefined) return
+    resetMutex(shared.mutex)
+    resetMutex(shared.changesMutex)
   }
   const grouped = count === 1 ? host : groupedHost(host, { threadsOf, starting })
   const kafkaVersion = options.kafkaVersion ?? found.kafkaVersion
@@ -149,6 +151,11 @@ export async function startThreads(
   })
 }
 
+function newShared(threadCount: number): SharedByThreads | undefined {
+  if (threadCount === 1) return undefined
+  return { mutex: newMutex(), changes: newFileChanges(), changesMutex: newMutex() }
+}
+
 function tooManyThreads(needed: number): string {
   return `a cluster has at most ${THREADS_MAX} threads, and this one needs ${needed}`
 }
@@ -157,8 +164,12 @@ function tooManyThreads(needed: number): string {
  * Files in memory belong to this thread, so that a killed broker finds them again, like a disk. Each of a broker's
  * threads has its own, and finds the same partitions there at every start.
  */
-function doorsOf({ folder }: ClusterOptions, threads: number, mutex: Mutex): DoorOptions {
-  if (folder !== undefined) return { budget: descriptorBudget(threads), mutex }
+function doorsOf(
+  { folder }: ClusterOptions,
+  threads: number,
+  shared: SharedByThreads | undefined,
+): DoorOptions {
+  if (folder !== undefined) return { budget: descriptorBudget(threads), shared }
   const disk = newDiskMemory(Math.floor((MEMORY_SHARE * machineBytes()) / threads))
   return { disk, budget: descriptorBudget(0) }
 }

@@ -16,8 +16,11 @@ export class FileError extends Error {
   }
 }
 
-/** `read`: must exist, read-only. `update`: must exist. `create`: created if missing, otherwise kept. */
-export type OpenMode = 'read' | 'update' | 'create'
+/**
+ * `read`: must exist, read-only. `update`: must exist. `create`: created if missing, otherwise kept. `pinned`: as
+ * `read`, but never opened again by its path, which another thread may give to another file.
+ */
+export type OpenMode = 'read' | 'update' | 'create' | 'pinned'
 
 /** An open file. Positions and sizes are in bytes. Every failure throws FileError. */
 export interface File {
@@ -38,6 +41,8 @@ export interface File {
    * any failure, which a `read` and a write to the socket then tell apart. No later truncation changes what was sent.
    */
   transferTo?(socket: number, position: number, length: number): number
+  /** Names the file as it is now, for `Files.borrow` on another thread. Undefined if that cannot be done. */
+  lend?(): FileLoan | undefined
   /** Truncates the file, or extends it with zeros, to `sizeBytes`. */
   truncate(sizeBytes: number): void
   /** Makes the file's bytes and size durable (fdatasync), but not its name. */
@@ -45,6 +50,19 @@ export interface File {
   size(): number
   /** Idempotent; any other call after it throws EBADF. */
   close(): void
+}
+
+/** A file at one moment; plain data. */
+export interface FileLoan {
+  readonly path: string
+  /** Never falls from one loan to the next. */
+  readonly changeCount: number
+}
+
+/** Another thread's file. `read` and `transferTo` return 0 for bytes that a truncation may have met since the loan. */
+export interface BorrowedFile extends Pick<File, 'read' | 'transferTo' | 'close'> {
+  /** Whether it may have been truncated, renamed or removed since the loan. */
+  hasChanged(): boolean
 }
 
 /** How the files of a folder reach a plaintext socket. `reason` names the binding, or why there is none. */
@@ -71,6 +89,10 @@ export interface DiskSpace {
 /** The part of a file system that a log needs. A file stays readable through its handle after `remove`. */
 export interface Files {
   open(path: string, mode: OpenMode): File
+  /** Opens a file that another thread has lent. Undefined where `File.lend` is. */
+  borrow?(loan: FileLoan): BorrowedFile | undefined
+  /** Precedes a fault that overwrites lent files: no borrower gets another byte of any file that is lent so far. */
+  revokeLoans?(): void
   exists(path: string): boolean
   list(path: string): Listing
   /** Creates the folder and its parents; a no-op if it exists. */

@@ -12,9 +12,21 @@ export {
   withPlainDurations,
 } from './duration.ts'
 export { type FileCall, type FileFault, type FileOperation, faultyFiles } from './faulty-files.ts'
-export type { DiskSpace, File, Files, FolderLock, Listing, OpenMode, SendPath } from './files.ts'
+export { type FileChanges, newFileChanges } from './file-changes.ts'
+export type {
+  BorrowedFile,
+  DiskSpace,
+  File,
+  FileLoan,
+  Files,
+  FolderLock,
+  Listing,
+  OpenMode,
+  SendPath,
+} from './files.ts'
 export { FileError } from './files.ts'
 export { type FilesCase, filesSuite } from './files-suite.ts'
+export { lendingFiles } from './lending-files.ts'
 export { limitOpenFiles } from './limited-files.ts'
 export { MemoryFiles, type MemoryFilesOptions } from './memory-files.ts'
 export type { MemoryHandle } from './memory-handle.ts'

@@ -8,6 +8,7 @@ import { PathTree } from './path-tree.ts'
 
 /**
  * Wraps `files` so that at most `openMax` descriptors are open. Files removed while in use may exceed the limit.
+ * At most half of them are `pinned`; a further one fails with EMFILE.
  * `counted` hears of each descriptor that is opened (1) or closed (-1).
  */
 export function limitOpenFiles(
@@ -22,8 +23,12 @@ export function limitOpenFiles(
   const waitingSyncs: (() => void)[] = []
   return {
     open(path, mode) {
+      const isPinned = mode === 'pinned'
+      if (isPinned && pool.pinned.size >= openMax / 2) throw new FileError('EMFILE', 'open', path)
       const file = new LimitedFile(pool, path, mode)
       file.wake('open')
+      file.nameless = isPinned
+      if (isPinned) pool.pinned.add(file)
       pool.add(file)
       return file
     },
@@ -78,6 +83,7 @@ const IN_USE: ReadonlySet<string> = new Set(['EPERM', 'EBUSY', 'EACCES'])
 /** The files of one limited port that its users have not closed. */
 class Pool {
   readonly files: Files
+  readonly pinned = new Set<LimitedFile>()
   readonly #openMax: number
   readonly #counted: (change: 1 | -1) => void
   readonly #byPath = new PathTree<LimitedFile>()
@@ -155,6 +161,7 @@ class Pool {
   }
 
   rested(file: LimitedFile): void {
+    this.pinned.delete(file)
     if (this.#awake.delete(file)) this.#counted(-1)
   }
 
@@ -184,7 +191,7 @@ class Pool {
 
 class LimitedFile implements File {
   path: string
-  /** Removed while open: the descriptor must be kept, as the file cannot be reopened. */
+  /** Pinned, or removed while open: the descriptor must be kept, as the file cannot be reopened. */
   nameless = false
   /** Since the last eviction check. */
   isUsed = false

@@ -10,6 +10,7 @@ import {
   type Files,
   type FolderLock,
   type Listing,
+  type OpenMode,
 } from './files.ts'
 import { MemoryHandle, MemorySpace } from './memory-handle.ts'
 import { MemoryFile, MemoryFolder, type MemoryNode, type NodeChange } from './memory-nodes.ts'
@@ -68,7 +69,7 @@ export class MemoryFiles implements Files {
     this.#space.capacityBytes = bytes
   }
 
-  open(path: string, mode: 'read' | 'update' | 'create'): MemoryHandle {
+  open(path: string, mode: OpenMode): MemoryHandle {
     const { folder, name } = this.#parent('open', path)
     let node = folder.entries.get(name)
     if (node === undefined) {
@@ -78,7 +79,7 @@ export class MemoryFiles implements Files {
       this.#change([{ folder, name, node }])
     }
     if (node instanceof MemoryFolder) throw new FileError('EISDIR', 'open', path)
-    return new MemoryHandle(this.#space, path, node, mode !== 'read')
+    return new MemoryHandle(this.#space, path, node, mode === 'update' || mode === 'create')
   }
 
   exists(path: string): boolean {

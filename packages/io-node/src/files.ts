@@ -38,6 +38,7 @@ const SPARE_BYTES_MAX = 256 * 1024
 
 const FLAGS: Readonly<Record<OpenMode, number>> = {
   read: fs.constants.O_RDONLY,
+  pinned: fs.constants.O_RDONLY,
   update: fs.constants.O_RDWR,
   create: fs.constants.O_RDWR | fs.constants.O_CREAT,
 }

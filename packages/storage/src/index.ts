@@ -1,4 +1,5 @@
 export { BatchScanner, SCAN_BUFFER_BYTES } from './batch-scanner.ts'
+export { BorrowedRegions } from './borrowed-regions.ts'
 export {
   OFFSET_CHECKPOINTS,
   type PartitionOffset,
@@ -28,7 +29,7 @@ export {
   logFolderName,
   parseLogFolderName,
 } from './log-folder.ts'
-export { LogRegion, type RegionEvents } from './log-region.ts'
+export { type LentRegion, LogRegion, type RegionEvents } from './log-region.ts'
 export type {
   AbortedTransaction,
   AppendOptions,

@@ -5,7 +5,7 @@ import { firstBytes } from '@actorlog/bytes'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 import type { LogPlace } from './format.ts'
 import type { LogParts } from './log-parts.ts'
-import type { RegionEvents } from './log-region.ts'
+import type { LentRegion, RegionEvents, RegionPlace } from './log-region.ts'
 import type { LogSlice, ReadOptions, SliceRead, SliceRegion } from './log-types.ts'
 import type { LogWriter } from './log-writer.ts'
 import { RecentReads } from './recent-batches.ts'
@@ -59,6 +59,7 @@ export class LogReader {
       segmentBaseOffset: offset,
       readInto: () => nothing(offset),
       region: () => undefined,
+      lend: () => undefined,
     }
   }
 
@@ -84,6 +85,8 @@ interface SlicePlace {
   /** The slice holds at least one whole batch, whatever the reader's limit. */
   readonly holdsBatch: boolean
 }
+
+type WholeBatches = SliceRegion<Omit<RegionPlace, 'file'>>
 
 class Slice implements LogSlice {
   readonly position: number
@@ -129,15 +132,28 @@ class Slice implements LogSlice {
   }
 
   region(events: RegionEvents): SliceRegion | undefined {
+    return this.#asRegion((place) => this.#segment.region(place, events))
+  }
+
+  lend(): SliceRegion<LentRegion> | undefined {
+    return this.#asRegion((place) => this.#segment.lend(place))
+  }
+
+  #asRegion<Region>(
+    make: (place: WholeBatches['region']) => Region | undefined,
+  ): SliceRegion<Region> | undefined {
     try {
-      return this.#region(events)
+      const found = this.#wholeBatches()
+      if (found === undefined) return undefined
+      const region = make(found.region)
+      return region && { region, endOffset: found.endOffset, nextOffset: found.nextOffset }
     } catch (error) {
       throw this.#reader.failed(error)
     }
   }
 
   /** Reads only the first header and the last few. As in Kafka, damage between them is sent as it is. */
-  #region(events: RegionEvents): SliceRegion | undefined {
+  #wholeBatches(): WholeBatches | undefined {
     const segment = this.#segment
     const { position, sizeBytes } = this
     if (!segment.prefetch(position, sizeBytes)) return undefined
@@ -154,7 +170,7 @@ class Slice implements LogSlice {
     if (end === undefined || end.position === position) return undefined
     if (end.offset !== undefined)
       this.#reader.recent.add(this.segmentBaseOffset, end.offset, end.position)
-    const region = segment.region({ position, length: end.position - position, baseOffset }, events)
+    const region = { position, length: end.position - position, baseOffset }
     return { region, endOffset: end.offset ?? -1, nextOffset: end.nextOffset }
   }
 

@@ -4,11 +4,14 @@
 // As in Apache Kafka, the broker does not look at the batches in the middle of a region. A consumer finds damage there
 // by its own checks.
 
-import { type File, FileError, type FileRegion } from '@actorlog/io-interfaces'
+import { type File, FileError, type FileLoan, type FileRegion } from '@actorlog/io-interfaces'
 import { RecordBatch } from '@actorlog/records'
 
 /** What one change of a segment copies, while its thread serves nobody. */
 const DETACHED_BYTES_MAX = 64 * 1024 * 1024
+
+/** Of one file. Beyond it the oldest is read into memory, which also forgets one whose reply was lost on its way. */
+const REGIONS_MAX = 1024
 
 /** What the owner of a log learns of its regions. */
 export interface RegionEvents {
@@ -20,11 +23,16 @@ export interface RegionEvents {
 
 /** Where a region lies. */
 export interface RegionPlace {
-  readonly file: File
+  readonly file: Pick<File, 'read' | 'transferTo'>
   readonly position: number
   readonly length: number
   /** Of its first batch. */
   readonly baseOffset: number
+}
+
+/** A region for another thread to send; plain data. Its segment keeps nothing of it. */
+export interface LentRegion extends Omit<RegionPlace, 'file'> {
+  readonly loan: FileLoan
 }
 
 /** Regions that overlap, and the part of their file that they cover. */
@@ -82,6 +90,8 @@ export class LogRegion implements FileRegion {
   }
 
   constructor(place: RegionPlace, attached: Set<LogRegion>, events: RegionEvents) {
+    const [oldest] = attached.size >= REGIONS_MAX ? attached : []
+    if (oldest !== undefined) LogRegion.detach([oldest])
     this.length = place.length
     this.#place = place
     this.#events = events

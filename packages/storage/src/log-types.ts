@@ -1,7 +1,7 @@
 // What goes into a log and what comes out of it, as plain data. Offsets are record offsets, positions and sizes are
 // bytes, timestamps are wall-clock milliseconds. A log measures no durations, so it needs no monotonic clock.
 
-import type { LogRegion, RegionEvents } from './log-region.ts'
+import type { LentRegion, LogRegion, RegionEvents } from './log-region.ts'
 import type { FolderChanges } from './pending-sync.ts'
 import type { DropReason } from './retention.ts'
 
@@ -158,11 +158,13 @@ export interface LogSlice {
    * instead: the file cannot be sent, or something is wrong that `readInto` reports.
    */
   region(events: RegionEvents): SliceRegion | undefined
+  /** The same for another thread, which gives it to its `BorrowedRegions`. */
+  lend(): SliceRegion<LentRegion> | undefined
 }
 
-/** A region, which its recipient releases. */
-export interface SliceRegion {
-  readonly region: LogRegion
+/** A region and its end. The recipient of a `LogRegion` releases it. */
+export interface SliceRegion<Region = LogRegion> {
+  readonly region: Region
   /** The offset after its last record; -1 if that is not known. */
   readonly endOffset: number
   /** The same by the last headers alone, also behind a gap. No checksum covers it, so it serves only for reports. */

@@ -15,7 +15,7 @@ import {
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from './format.ts'
-import { LogRegion, type RegionEvents, type RegionPlace } from './log-region.ts'
+import { type LentRegion, LogRegion, type RegionEvents, type RegionPlace } from './log-region.ts'
 import { OffsetIndex } from './offset-index.ts'
 import type { PendingSync } from './pending-sync.ts'
 import { TimeIndex } from './time-index.ts'
@@ -26,9 +26,6 @@ const lookupBuffer = new Uint8Array(LOOKUP_BUFFER_BYTES)
 
 /** The indexes that every segment has. */
 const INDEX_SUFFIXES = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX] as const
-
-/** Beyond it the oldest region is read into memory, which also forgets one whose reply was lost on its way. */
-const REGIONS_MAX = 1024
 
 /** A part of a log, from `baseOffset` up to the next segment's. */
 export class Segment {
@@ -245,10 +242,14 @@ export class Segment {
     events: RegionEvents,
   ): LogRegion {
     this.#regions ??= new Set()
-    const [oldest] = this.#regions.size >= REGIONS_MAX ? this.#regions : []
-    if (oldest !== undefined) LogRegion.detach([oldest])
     const place = { file: this.#open(), position, length, baseOffset }
     return new LogRegion(place, this.#regions, events)
+  }
+
+  /** Undefined if its files cannot be lent. */
+  lend({ position, length, baseOffset }: Omit<RegionPlace, 'file'>): LentRegion | undefined {
+    const loan = this.#open().lend?.()
+    return loan && { loan, position, length, baseOffset }
   }
 
   /** A walk over the headers from `start` on, valid until the next lookup on this thread. */

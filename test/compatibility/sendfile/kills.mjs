@@ -1,18 +1,22 @@
 // Kills brokers at random moments: of their start, of their first fetch, which loads the binding, and of later ones.
-// Several clusters share the process, so that threads load the binding while others end.
+// Several clusters share the process, so that threads load the binding while others end. With several threads
+// for a broker, every other kill hits only the partition's thread, while the first one sends its file.
 
-import { existsSync, readdirSync, readlinkSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
-import { fetchUntilClosed, fill, report, segmentIn, startBroker } from './large-fetch.mjs'
+import {
+  descriptors,
+  fetchUntilClosed,
+  fill,
+  report,
+  segmentIn,
+  startBroker,
+  threadOfLarge,
+} from './large-fetch.mjs'
 
 const CLUSTERS = 5
 const [home, kills] = [process.argv[2], Number(process.argv[3])]
-const descriptors = () =>
-  readdirSync('/proc/self/fd')
-    .map((number) => `/proc/self/fd/${number}`)
-    .flatMap((path) => (existsSync(path) ? readlinkSync(path) : []))
 const tally = { bytes: 0, wrong: 0, cut: 0 }
 let [inStart, beforeRecords, sendfileBytes] = [0, 0, 0]
 
@@ -63,8 +67,12 @@ async function killRepeatedly(folder, rounds) {
       firstByteMs = performance.now() - begun - startMs
       await readers.until(Math.random() * 3 * segment.length)
     } else await sleep(Math.random() * firstByteMs * (round % 4))
-    await cluster.kill(1)
+    if (round % 8 < 4 && threadOfLarge() !== 'broker-1')
+      await cluster.host.system.killNode(threadOfLarge())
+    else await cluster.kill(1)
     await readers.ended()
+    // The cluster itself would start a broker again that has lost a thread.
+    await cluster.kill(1)
   }
   await cluster.restart(1)
   const readers = read(cluster, segment)

@@ -3,7 +3,7 @@ import { eventually } from '@actorlog/assert/eventually'
 import type { Cluster } from '@actorlog/broker'
 import { startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { nodeFiles } from '@actorlog/io-node'
+import { nodeFiles, sendPathOf } from '@actorlog/io-node'
 import { OFFSET_CHECKPOINTS, readOffsetCheckpoint } from '@actorlog/storage'
 import { Cluster as Library } from 'actorlog'
 import t, { seededBytes } from 'tap'
@@ -55,6 +55,20 @@ t.test('in memory, the records of all threads outlive a kill', async (t) => {
     PARTITIONS.map(() => [0, 1]),
   )
   t.equal((await cluster.statuses())[0]?.replicas.length, PARTITIONS.length)
+})
+
+t.test('the partitions of all threads use sendfile, where the first does', async (t) => {
+  const folder = temporaryFolder(t)
+  await using cluster = await start(3, folder)
+  await fill(cluster)
+  t.same(
+    await contents(cluster),
+    PARTITIONS.map(() => [0, 1]),
+  )
+  const [measures] = await cluster.measures.brokers('traffic')
+  const sentPartitions = Math.floor((measures?.traffic.sendfileBytes ?? 0) / 500_000)
+  if (sendPathOf(folder).path === 'copy') t.equal(sentPartitions, 0)
+  else t.ok(sentPartitions >= PARTITIONS.length, `${sentPartitions} partitions`)
 })
 
 t.test(

@@ -1,9 +1,11 @@
 // A broker's files with a hook before each call: it may fail or be slow, and a sync may do nothing.
 import type { DiskFate, PowerLoss } from '@actorlog/fault-effects'
 import {
+  type BorrowedFile,
   type DiskSpace,
   type File,
   FileError,
+  type FileLoan,
   type FileOperation,
   type Files,
   type FolderLock,
@@ -32,6 +34,8 @@ export class HookedFiles implements Files {
 
   /** Unsynced records are lost as `keeps` says; the broker must not run afterwards. */
   losePower(keeps: PowerLoss, random: Random): void {
+    // Another thread of the broker may still be sending them.
+    this.#files.revokeLoans?.()
     this.#unsynced.lose(this.#files, keeps, random)
   }
 
@@ -47,6 +51,11 @@ export class HookedFiles implements Files {
   open(path: string, mode: OpenMode): File {
     this.pass('open', path)
     return new HookedFile(this.#files.open(path, mode), this, this.#unsynced.of(path))
+  }
+
+  /** No fault acts here: while one is armed, `prefetch` lets nothing be lent. */
+  borrow(loan: FileLoan): BorrowedFile | undefined {
+    return this.#files.borrow?.(loan)
   }
 
   exists(path: string): boolean {
@@ -191,6 +200,10 @@ class HookedFile implements File {
   transferTo(socket: number, position: number, length: number): number {
     if (this.#disk.flags[FLAGS.disk] !== 0) return 0
     return this.#file.transferTo?.(socket, position, length) ?? 0
+  }
+
+  lend(): FileLoan | undefined {
+    return this.#file.lend?.()
   }
 
   truncate(sizeBytes: number): void {
