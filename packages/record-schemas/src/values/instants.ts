@@ -2,7 +2,10 @@
 
 /** The years 0 to 9999. */
 const SECONDS = { min: -62_167_219_200, max: 253_402_300_799 }
-const WITH_ZONE = /^(\d{4}-\d\d-(\d\d)T\d\d:\d\d:\d\d)(?:\.(\d{1,9}))?(Z|[+-]\d\d:\d\d)$/
+const WITH_ZONE =
+  /^\d{4}-(?:0[1-9]|1[0-2])-\d\dT(?:[01]\d|2[0-3]):[0-5]\d:[0-5]\d(?:\.\d{1,9})?(?:Z|[+-](?:[01]\d|2[0-3]):[0-5]\d)$/
+/** Where the digits of a second begin in such a text. */
+const FRACTION_AT = 20
 /** The calendar repeats itself after 400 years. */
 export const CYCLE = { years: 400, days: 146_097 } as const
 const CYCLE_SECONDS = CYCLE.days * 86_400
@@ -35,15 +38,36 @@ export function instantOf(value: unknown): Instant | undefined {
     const seconds = Math.floor(ms / 1000)
     return hasIsoForm(ms) ? { seconds, nanos: (ms - seconds * 1000) * 1e6 } : undefined
   }
-  const [, whole, day, fraction = '', zone] =
-    WITH_ZONE.exec(typeof value === 'string' ? value : '') ?? []
-  const local = new Date(`${whole}Z`)
+  return typeof value === 'string' && WITH_ZONE.test(value) ? instantOfText(value) : undefined
+}
+
+/** For a text that matches `WITH_ZONE`. Groups and `Date.parse` would take several times as long. */
+function instantOfText(text: string): Instant | undefined {
+  // `Date.UTC` takes the years 0 to 99 for 1900 and later.
+  const year = numberAt(text, 0, 4) + CYCLE.years
+  const [month, day] = [numberAt(text, 5, 7) - 1, numberAt(text, 8, 10)]
+  const dayMs = Date.UTC(year, month, day)
   // Date takes the 30th of February for a day in March.
-  if (local.getUTCDate() !== Number(day)) return undefined
-  const ms = zone === 'Z' ? local.getTime() : Date.parse(`${whole}${zone}`)
-  return Number.isNaN(ms)
-    ? undefined
-    : { seconds: ms / 1000, nanos: Number(fraction.padEnd(9, '0')) }
+  if (day === 0 || (day > 28 && dayMs >= Date.UTC(year, month + 1))) return undefined
+  const isUtc = text.endsWith('Z')
+  const zoneAt = text.length - (isUtc ? 1 : 6)
+  const offset = isUtc ? 0 : clockSecondsAt(text, zoneAt + 1) * (text[zoneAt] === '-' ? -1 : 1)
+  const time = clockSecondsAt(text, 11) + numberAt(text, 17, 19)
+  return {
+    seconds: dayMs / 1000 - CYCLE_SECONDS + time - offset,
+    nanos: numberAt(text, FRACTION_AT, zoneAt) * 10 ** (FRACTION_AT + 9 - zoneAt),
+  }
+}
+
+/** Of `HH:MM`. */
+function clockSecondsAt(text: string, at: number): number {
+  return 3600 * numberAt(text, at, at + 2) + 60 * numberAt(text, at + 3, at + 5)
+}
+
+function numberAt(text: string, from: number, to: number): number {
+  let number = 0
+  for (let at = from; at < to; at++) number = 10 * number + text.charCodeAt(at) - 0x30
+  return number
 }
 
 /**

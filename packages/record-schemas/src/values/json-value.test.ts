@@ -26,7 +26,13 @@ t.test('a number with more digits or a larger exponent than a double has is repo
     '-1.5E-400',
     '1e0000000000000400',
   ]
-  for (const it of numbers) for (const place of PLACES) t.same(inexactIn(place(it)), [it])
+  const indents = Array.from({ length: 33 }, (_, count) => ' '.repeat(count))
+  for (const it of numbers)
+    for (const place of PLACES)
+      t.same(
+        indents.map((indent) => inexactIn(indent + place(it))),
+        indents.map(() => [it]),
+      )
   t.end()
 })
 

@@ -11,6 +11,7 @@ import {
 } from './walk.ts'
 
 const MAY_BE_INEXACT = /[\d.]{16}|\d[eE][+-]?\d{3}/
+const LONG_EXPONENT = /[eE][+-]?\d{3}/
 /** Each number that may be inexact, and what looks like one within a string. */
 const LONG_NUMBER = /(?:^|[:,[\s])(-?(?:[\d.]{16}|[\d.]{1,15}[eE][+-]?\d{3})[\d.eE+-]*)/g
 /** Each integer with fewer digits is safe. */
@@ -70,8 +71,19 @@ function isDigitAt(text: string, at: number): boolean {
 
 /** A computed double such as 0.30000000000000004 is exact, and so are the digits of an id in a string. */
 function mayHaveInexactNumber(json: string): boolean {
-  if (!MAY_BE_INEXACT.test(json)) return false
+  if (!hasLongRun(json) && !LONG_EXPONENT.test(json)) return false
   for (const [, digits = ''] of json.matchAll(LONG_NUMBER)) if (!isExact(digits)) return true
+  return false
+}
+
+/** Whether 16 digits or points follow each other. A RegExp would begin anew at each digit. */
+function hasLongRun(json: string): boolean {
+  for (let end = UNSAFE_DIGITS - 1; end < json.length;) {
+    let at = end
+    while (at > end - UNSAFE_DIGITS && (isDigitAt(json, at) || json[at] === '.')) at--
+    if (at === end - UNSAFE_DIGITS) return true
+    end = at + UNSAFE_DIGITS
+  }
   return false
 }
 
