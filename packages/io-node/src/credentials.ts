@@ -50,6 +50,11 @@ const IN_TEXT: readonly RegExp[] = [
   /( (?:-u|--user) [^\s:]{1,200}:)\S+/g,
   // `{12,}` would overflow V8's stack in a very long word.
   /(\bBearer )[\w.~+/=-]{12}[\w.~+/=-]*/g,
+]
+/** Each match of `AFTER_NAME` has one of these words, and one search for them takes much less time. */
+const HAS_NAME = new RegExp(`${NAME}|token|pwd|[?&](?:key|sig)`, 'i')
+/** These follow `IN_TEXT`, by the same rules. */
+const AFTER_NAME: readonly RegExp[] = [
   // A value in quotes ends at the same quote, with as many backslashes.
   new RegExp(
     String.raw`((?:(?:${NAME}|["']token)(?:${QUOTE})? ?[:=] ?(?:\[ ?)?|${PARAMETER} ?= ?|${FLAG})(${QUOTE}))(?:(?!\2)\\*[^]){1,100000}`,
@@ -74,12 +79,14 @@ export function textWithoutCredentials(
 ): string {
   // With room, as a credential that is cut in half would not be recognized.
   const start = text.slice(0, 2 * charactersMax)
-  // A search that finds nothing takes much less time than such a replacement.
-  const redacted = IN_TEXT.reduce(
-    (left, pattern) => (left.search(pattern) < 0 ? left : left.replace(pattern, `$1${HIDDEN}`)),
-    start,
-  )
+  const partly = IN_TEXT.reduce(withoutMatches, start)
+  const redacted = HAS_NAME.test(partly) ? AFTER_NAME.reduce(withoutMatches, partly) : partly
   return redacted.slice(0, charactersMax).toWellFormed()
+}
+
+/** A search that finds nothing takes much less time than such a replacement. */
+function withoutMatches(text: string, pattern: RegExp): string {
+  return text.search(pattern) < 0 ? text : text.replace(pattern, `$1${HIDDEN}`)
 }
 
 /** As `process.emitWarning`, for a text that may quote an error. */

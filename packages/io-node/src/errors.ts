@@ -41,10 +41,10 @@ export function hasField(thrown: unknown, key: PropertyKey): boolean {
 /** The own fields of an error, with its `cause`, and without its name, message and stack. */
 export function fieldsOf(error: object): Field[] {
   const keys = attempt(() => Object.getOwnPropertyNames(error)) ?? []
+  const fieldKeys = keys.filter((key) => !TEXT_KEYS.includes(key))
+  if (fieldKeys.length === 0) return []
   const enumerable = new Set(attempt(() => Object.keys(error)))
-  return keys
-    .filter((key) => !TEXT_KEYS.includes(key))
-    .map((key) => [key, copiedField(error, key), enumerable.has(key)])
+  return fieldKeys.map((key) => [key, copiedField(error, key), enumerable.has(key)])
 }
 
 /** As `Object.entries`, where a getter that throws costs no other field. */
@@ -125,7 +125,12 @@ export function inheritedFieldsOf(
   error: Error,
   classes: () => readonly object[] = () => prototypesOf(error),
 ): Field[] {
-  return valuesOf(error, attempt(() => classes().flatMap(Object.getOwnPropertyNames)) ?? [])
+  // `flatMap` is slow, and each error that is stored comes here several times.
+  const keys: string[] = []
+  attempt(() => {
+    for (const each of classes()) keys.push(...Object.getOwnPropertyNames(each))
+  })
+  return valuesOf(error, keys)
 }
 
 /** The fields of a thrown error, with the data of its classes and their usual getters. */
@@ -141,15 +146,16 @@ export function thrownFieldsOf(error: Error): Field[] {
 }
 
 function valuesOf(error: Error, inheritedKeys: readonly string[]): Field[] {
-  return [...new Set(inheritedKeys)].flatMap((key): Field[] => {
-    const isInherited = !NOT_INHERITED.includes(key) && !hasField(error, key)
-    const value = isInherited ? fieldOf(error, key) : undefined
-    if (!types.isPromise(value))
-      return value === undefined || typeof value === 'function' ? [] : [[key, value, false]]
+  const fields: Field[] = []
+  for (const key of new Set(inheritedKeys)) {
+    if (NOT_INHERITED.includes(key) || hasField(error, key)) continue
+    const value = fieldOf(error, key)
+    if (value === undefined || typeof value === 'function') continue
     // Our read has made the promise, so its rejection must not end the process.
-    attempt(() => value.catch(() => {}))
-    return []
-  })
+    if (types.isPromise(value)) attempt(() => value.catch(() => {}))
+    else fields.push([key, value, false])
+  }
+  return fields
 }
 
 /** Without that of `Object`, and that of a `DOMException`, which holds the names of all its codes. */

@@ -219,7 +219,8 @@ class Reader {
   #error(): Error {
     const Class = ERROR_CLASSES.get(this.#bytes[this.#at] ?? 0)
     if (Class !== undefined) this.#at++
-    const error = this.#numbered(new (Class ?? Error)())
+    const { name } = Class ?? Error
+    const error = this.#numbered(blankError([name, name, '']))
     define(error, 'stack', undefined, false)
     for (let tag = this.#byte(); tag !== ERROR_TAG.END; tag = this.#byte()) {
       if (tag === ERROR_TAG.MESSAGE) define(error, 'message', this.#string(), false)
