@@ -62,6 +62,9 @@ export class OpenAsk {
   route: AskRoute | undefined
   unlisten: (() => void) | undefined
   items: ItemReceiver | undefined
+  /** Its neighbours among the asks that are newer than the timer. */
+  earlier: OpenAsk | undefined
+  later: OpenAsk | undefined
   readonly #subject: Address | string
 
   constructor(
@@ -98,6 +101,9 @@ export class OpenAsks {
   readonly #slots: (OpenAsk | undefined)[] = []
   readonly #freeSlots: number[] = []
   readonly #deadlines = new TimerHeap<number>()
+  /** The ends of a list of the asks that are newer than the timer. Most end before it, and so never enter the heap. */
+  #firstNew: OpenAsk | undefined
+  #lastNew: OpenAsk | undefined
   // One listener per signal, as Node warns from the eleventh on.
   readonly #bySignal = new Map<AbortSignal, { asks: Set<number>; abort: () => void }>()
   #timer: DoorTimer | undefined
@@ -129,11 +135,10 @@ export class OpenAsks {
     this.#last = (this.#last % SERIALS) + 1
     const number = this.#last * SLOTS + slot
     const ask = new OpenAsk(number, subject, message, this.#clock.now(), timeoutMs, resolve, reject)
-    const { due } = ask
     this.#slots[slot] = ask
-    if (this.#deadlines.count === 0) this.#timer?.ref()
-    this.#deadlines.add(due)
-    if (due.dueAt < this.#timerAt) this.#setTimer()
+    if (this.count === 1) this.#timer?.ref()
+    this.#addNew(ask)
+    if (ask.due.dueAt < this.#timerAt) this.#setTimer()
     return ask
   }
 
@@ -181,8 +186,9 @@ export class OpenAsks {
     this.#freeSlots.push(slot)
     if (!ask.isTimeoutSet) this.#defaults--
     if (ask.due.place >= 0) this.#deadlines.remove(ask.due)
+    else this.#removeNew(ask)
     // The timer stays, as the next ask would set it again, but it must not keep the process alive.
-    if (this.#deadlines.count === 0) this.#timer?.unref()
+    if (this.count === 0) this.#timer?.unref()
     ask.unlisten?.()
     return ask
   }
@@ -220,8 +226,33 @@ export class OpenAsks {
     return { asks, abort }
   }
 
+  #addNew(ask: OpenAsk): void {
+    ask.earlier = this.#lastNew
+    if (this.#lastNew === undefined) this.#firstNew = ask
+    else this.#lastNew.later = ask
+    this.#lastNew = ask
+  }
+
+  /** A no-op for an ask that is not in the list. */
+  #removeNew(ask: OpenAsk): void {
+    const { earlier, later } = ask
+    if (earlier !== undefined) earlier.later = later
+    if (later !== undefined) later.earlier = earlier
+    if (this.#firstNew === ask) this.#firstNew = later
+    if (this.#lastNew === ask) this.#lastNew = earlier
+    ask.earlier = ask.later = undefined
+  }
+
+  #moveNewToHeap(): void {
+    for (let ask = this.#firstNew; ask !== undefined; ask = this.#firstNew) {
+      this.#removeNew(ask)
+      this.#deadlines.add(ask.due)
+    }
+  }
+
   #setTimer(): void {
     this.#timer?.cancel()
+    this.#moveNewToHeap()
     const now = this.#clock.now()
     const longestMs = this.#defaults > 0 ? WATCH_MS : TIMER_MS_MAX
     const { nextDueAt } = this.#deadlines
@@ -234,6 +265,7 @@ export class OpenAsks {
 
   #expire(): void {
     const now = this.#clock.now()
+    this.#moveNewToHeap()
     if (now - this.#timerAt > WATCH_MS) this.#noteBlocked(this.#timerAt, now)
     if (this.#deadlines.nextDueAt <= now) this.#receiveAnswers()
     for (let due = this.#deadlines.take(now); due !== undefined; due = this.#deadlines.take(now)) {
