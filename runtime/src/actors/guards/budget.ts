@@ -10,20 +10,21 @@ const DEFINITIONS_MAX = 20
 /** What a reading costs beside its values. */
 const READING_VALUES = 10
 
-let valuesLeft = 0
+/** In an object, since V8 would allocate each new fraction in a variable of the module. */
+const budget = { left: 0 }
 
 /** The first calls of each definition are the likeliest to show a mistake. */
 export function refillBudget(): void {
-  valuesLeft = Math.min(Math.max(valuesLeft, 0) + VALUES_MAX, DEFINITIONS_MAX * VALUES_MAX)
+  budget.left = Math.min(Math.max(budget.left, 0) + VALUES_MAX, DEFINITIONS_MAX * VALUES_MAX)
 }
 
 /** Adds the share of some work of the program, and returns whether a guard may read now. */
 export function earn(values: number): boolean {
-  if (valuesLeft < VALUES_MAX) valuesLeft += values
-  return valuesLeft > 0
+  if (budget.left < VALUES_MAX) budget.left += values
+  return budget.left > 0
 }
 
 /** After a reading. The budget may go below zero. */
 export function spend(values: number, overhead: number = READING_VALUES): void {
-  valuesLeft -= overhead + values
+  budget.left -= overhead + values
 }

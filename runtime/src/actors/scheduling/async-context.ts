@@ -2,22 +2,21 @@
 // a handler would otherwise run in the context of whoever sent the first message of its batch.
 import { AsyncResource } from 'node:async_hooks'
 
-/** An asynchronous context of its own. It is empty if its maker's is. */
-export class NewContext extends AsyncResource {
-  constructor() {
-    super('actorlog.actor')
-  }
-
+class HandlerResource extends AsyncResource {
   /** Jest lists each resource as an open handle, unless it says that it keeps no process alive. */
   hasRef(): boolean {
     return false
   }
 }
 
-const create = (): AsyncResource => new NewContext()
-const empty = create()
+/** An asynchronous context of its own. It is empty if its maker's is. */
+export function newContext(): AsyncResource {
+  return new HandlerResource('actorlog.actor')
+}
+
+const empty = newContext()
 
 /** Calls `work` in a new, empty context: a shared one would keep what `enterWith` puts into it. */
 export function inEmptyContext<Result>(work: () => Result): Result {
-  return empty.runInAsyncScope(create).runInAsyncScope(work)
+  return empty.runInAsyncScope(newContext).runInAsyncScope(work)
 }

@@ -3,7 +3,7 @@
 import type { Millis } from '@actorlog/io-interfaces'
 import { THREADS_MAX } from '../../threads/topology.ts'
 import type { HandlerName } from '../api/view.ts'
-import { RUNNING_CALLS_BYTES, RunningCalls } from './running-calls.ts'
+import { NO_LIMIT, RUNNING_CALLS_BYTES, RunningCalls } from './running-calls.ts'
 
 /** Each row has cache lines of its own. */
 const ROW = 16
@@ -11,35 +11,32 @@ const ROW = 16
 const UNFINISHED = 0
 /** The jobs of all pools that its members have taken, and have not finished. */
 const JOBS = 1
-/** While a handler's call has not returned: the end of its `jobTimeout`, or NO_LIMIT. Otherwise 0. */
-const CALL_DUE_AT = 2
 /** Of the async jobs with a time limit: when the first and the last are due, or 0. */
-const FIRST_DUE_AT = 3
-const LAST_DUE_AT = 4
+const FIRST_DUE_AT = 2
+const LAST_DUE_AT = 3
 /** The async handlers that have not settled, and have no `jobTimeout`. */
-const OTHER_HANDLERS = 5
+const OTHER_HANDLERS = 4
 /** The messages that their actors have put aside. They count here in place of UNFINISHED. */
-const ASIDE = 6
+const ASIDE = 5
 /** The messages that the timeout of `close` has ended. They too count here in place of UNFINISHED. */
-const ABANDONED = 7
+const ABANDONED = 6
 /** The started instances whose hook `stop` has not been called. */
-const HOOKS = 8
-const RUNNING_HOOKS = 9
+const HOOKS = 7
+const RUNNING_HOOKS = 8
 /** When a message that `close` waits for has last finished, or 0. */
-const PROGRESS_AT = 10
+const PROGRESS_AT = 9
 /** Node's number of the thread. */
-const THREAD_ID = 11
+const THREAD_ID = 10
 /** The actors that the main thread's directory lacks: those by key, and the children of another thread's actors. */
-const UNLISTED = 12
+const UNLISTED = 11
 /** The running hooks and the pending deferred promises of plain actors. */
-const PLAIN_WORK = 13
+const PLAIN_WORK = 12
 /** The calls of entities, processors and workflows: those that have not returned, and those that have not settled. */
-const RUNNING_PARTITION_CALLS = 14
-const PENDING_PARTITION_CALLS = 15
+const RUNNING_PARTITION_CALLS = 13
+const PENDING_PARTITION_CALLS = 14
 
 const ROWS_BYTES = THREADS_MAX * ROW * Float64Array.BYTES_PER_ELEMENT
 
-const NO_LIMIT = -1
 /** Sets of subscribers that share a slot only cost each other a needless frame. */
 const SUBSCRIBER_SLOTS = 16_384
 
@@ -114,12 +111,10 @@ export class ThreadTable {
     { message, dueAt }: { readonly message: string; readonly dueAt: Millis | undefined },
     now: Millis,
   ): void {
-    this.#cells[this.#row + CALL_DUE_AT] = dueAt ?? NO_LIMIT
-    this.calls.enter(name, id, message, now)
+    this.calls.enter(name, id, message, now, dueAt ?? NO_LIMIT)
   }
 
   leaveCall(): void {
-    this.#cells[this.#row + CALL_DUE_AT] = 0
     this.calls.leave()
   }
 
@@ -197,7 +192,7 @@ export class ThreadTable {
   }
 
   isInCall(thread: number): boolean {
-    return this.#at(thread * ROW + CALL_DUE_AT) !== 0
+    return this.calls.dueAtOf(thread) !== 0
   }
 
   openCodeOf(thread: number): OpenCode {
@@ -205,7 +200,7 @@ export class ThreadTable {
     return {
       isInPartitionCall: isSet(RUNNING_PARTITION_CALLS),
       hasPartitionCalls: isSet(PENDING_PARTITION_CALLS),
-      hasPlainCalls: [CALL_DUE_AT, LAST_DUE_AT, OTHER_HANDLERS, PLAIN_WORK].some(isSet),
+      hasPlainCalls: this.isInCall(thread) || [LAST_DUE_AT, OTHER_HANDLERS, PLAIN_WORK].some(isSet),
     }
   }
 
@@ -222,7 +217,7 @@ export class ThreadTable {
   blockingJobsOf(
     thread: number,
   ): { readonly lastDueAt: Millis; readonly isCertain: boolean } | undefined {
-    const callDueAt = this.#at(thread * ROW + CALL_DUE_AT)
+    const callDueAt = this.calls.dueAtOf(thread)
     const lastDueAt = callDueAt || this.#at(thread * ROW + LAST_DUE_AT)
     if (lastDueAt <= 0) return undefined
     return { lastDueAt, isCertain: callDueAt > 0 || this.#at(thread * ROW + OTHER_HANDLERS) === 0 }
