@@ -1,15 +1,18 @@
 // The order of children's first turns: small trees, siblings in order, and nobody left waiting.
 import t from 'tap'
-import { actor, System } from '../index.ts'
+import { type ActorDefinition, actor, System } from '../index.ts'
 import { FirstTurns } from './first-turns.ts'
+import type { Task } from './run-queue.ts'
+
+type Branches = (depth: number) => number
 
 /** A run queue without rounds. Its clock moves only when a task moves it. */
 function queue() {
-  const tasks = []
-  const runQueue = { now: 0, add: (task) => void tasks.push(task) }
+  const tasks: Task[] = []
+  const runQueue = { now: 0, add: (task: Task) => void tasks.push(task) }
   const turns = new FirstTurns(runQueue)
   const counts = { waiting: 0, most: 0, ran: 0 }
-  const spawn = (depth, run) => {
+  const spawn = (depth: number, run: () => void) => {
     counts.most = Math.max(counts.most, ++counts.waiting)
     const child = {
       run() {
@@ -20,12 +23,12 @@ function queue() {
     }
     turns.add(child, depth)
   }
-  const tree = (depth, last, branches) => {
+  const tree = (depth: number, last: number, branches: Branches) => {
     for (let at = 0; depth <= last && at < branches(depth); at++)
       spawn(depth, () => tree(depth + 1, last, branches))
   }
   const runUntil = (isDone = () => false) => {
-    while (!isDone() && counts.ran < 500_000 && tasks.length > 0) tasks.shift().run()
+    while (!isDone() && counts.ran < 500_000 && tasks.length > 0) tasks.shift()?.run()
   }
   return { runQueue, turns, counts, spawn, tree, runUntil }
 }
@@ -33,8 +36,8 @@ function queue() {
 for (const [shape, last, branches, total] of [
   ['ten branches', 4, () => 10, 11_110],
   ['two branches', 13, () => 2, 16_382],
-  ['one and ten branches in turn', 8, (depth) => (depth % 2 === 0 ? 10 : 1), 12_221],
-])
+  ['one and ten branches in turn', 8, (depth: number) => (depth % 2 === 0 ? 10 : 1), 12_221],
+] as const)
   t.test(`few children of a tree with ${shape} wait at a time`, async (t) => {
     const { turns, counts, tree, runUntil } = queue()
     tree(1, last, branches)
@@ -82,14 +85,14 @@ t.test('a tree of actors stays small, and its siblings begin in order', async (t
   t.capture(performance, 'now', () => 1)
   await using system = await System.start({ workers: 0 })
   let [alive, most] = [0, 0]
-  const misplaced = []
+  const misplaced: string[] = []
   const begun = new Map()
-  const node = actor('node', {
+  const node: ActorDefinition = actor('node', {
     state: () => {
       most = Math.max(most, ++alive)
     },
     on: {
-      async count(_, levels) {
+      async count(_, levels: number): Promise<number> {
         const place = begun.get(this.parent) ?? 0
         begun.set(this.parent, place + 1)
         if (this.id !== `${place}`) misplaced.push(this.id)

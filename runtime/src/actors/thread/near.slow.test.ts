@@ -3,13 +3,14 @@ import t from 'tap'
 import { node } from '../fixtures/family.ts'
 import { room } from '../fixtures/keyed.ts'
 import { startWatched } from '../fixtures/watched-system.ts'
+import type { Ref } from '../index.ts'
 
-const threadOf = async (ref) => (await ref.ask.where())[0]
+const threadOf = async (ref: Ref) => (await ref.ask.where())[0]
 
 t.test('an actor and a child start on the thread of their partner', async (t) => {
   await using it = await startWatched({ workers: 3 })
   const { system, log } = it
-  const spawn = (id, options) => system.spawn(node, id, { input: log, ...options })
+  const spawn = (id: string, options: object) => system.spawn(node, id, { input: log, ...options })
   const parent = await spawn('parent', { worker: 1 })
   const pool = await system.pool(node, 'pool', { input: log, size: 3 })
   const partners = [
@@ -25,8 +26,9 @@ t.test('an actor and a child start on the thread of their partner', async (t) =>
   const keyed = system.actor(room, 'lobby')
   const guest = await spawn('guest', { near: keyed })
   t.equal(await threadOf(guest), await keyed.ask.where(), 'also before a key has started its actor')
-  await system.stop(partners[2])
-  t.equal(await threadOf(await spawn('late', { near: partners[2] })), 2, 'and after a stop')
+  const stopped = await spawn('stopped', { worker: 2 })
+  await system.stop(stopped)
+  t.equal(await threadOf(await spawn('late', { near: stopped })), 2, 'and after a stop')
 })
 
 for (const workers of [0, 2])
@@ -36,13 +38,13 @@ for (const workers of [0, 2])
     const { system, log } = it
     const parent = await system.spawn(node, 'parent', { input: log })
     const pool = await system.pool(node, 'pool', { input: log })
-    const spawn = (options) => system.spawn(node, 'new', { input: log, ...options })
+    const spawn = (options: object) => system.spawn(node, 'new', { input: log, ...options })
     for (const [options, message] of [
       [{ near: parent, worker: 1 }, /either 'near' or 'worker'/],
       [{ near: pool }, /node\/pool is a pool/],
       [{ near: 'parent' }, /'near' takes the ref of an actor/],
       [{ near: null }, /'near' takes the ref of an actor/],
-    ]) {
+    ] as const) {
       await t.rejects(spawn(options), message)
       await t.rejects(parent.ask.spawn('new', options), message)
     }
