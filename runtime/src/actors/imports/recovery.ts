@@ -89,6 +89,8 @@ export class ImportRecovery {
   /** By definition, the imports that are repeated on the threads on which they have failed. */
   readonly #repeats = new Map<string, Promise<void>>()
   readonly #closed = new AbortController()
+  /** Until the first failure, a spawn need not look at the imports. */
+  #hasHadFailure = false
 
   constructor(host: RecoveryHost) {
     this.#host = host
@@ -161,12 +163,14 @@ export class ImportRecovery {
 
   /** Throws if the worker must not import the definition now. */
   checkAllowed(worker: number, source: Source): void {
+    if (!this.#hasHadFailure) return
     const state = this.#imports.get(importKey(worker, source))?.state
     if (state?.is === 'withheld') throw state.error
   }
 
   /** Before a spawn: tries the imports again that have failed, in ways that cost no actor its state. */
   retry(source: Source): Promise<unknown> | undefined {
+    if (!this.#hasHadFailure) return undefined
     const isDue = this.#failuresOf(source.module).some((it) => this.#isFree(it))
     const repeated = this.#repeat(source)
     return isDue ? Promise.all([this.#attempt(source.module), repeated]) : repeated
@@ -188,6 +192,7 @@ export class ImportRecovery {
    * first during an attempt, and for a watcher, which moves its actors away from a failure.
    */
   suitable(workers: readonly number[], source: Source): readonly number[] {
+    if (!this.#hasHadFailure) return workers
     const imports = this.#importsBy(source).filter(({ worker }) => workers.includes(worker))
     const isRepeated = this.#repeats.has(sourceKey(source))
     const failed = imports
@@ -239,6 +244,7 @@ export class ImportRecovery {
     if (this.#closed.signal.aborted) return
     it.timer?.cancel()
     it.state = state
+    this.#hasHadFailure ||= 'error' in state
     const { doors, patienceMs } = this.#host
     if (state.is === 'importing') it.timer = doors.timer(patienceMs, () => this.#late(it)).unref()
     // The thread of a withheld module may have died of something else, which a trial will show.

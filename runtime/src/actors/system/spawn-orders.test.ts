@@ -1,5 +1,6 @@
 // Actors of one definition share a template on their thread, and still get their own settings.
 import t from 'tap'
+import { BEGUN, starter } from '../fixtures/fates.ts'
 import { desk } from '../fixtures/later.ts'
 import { System } from '../index.ts'
 
@@ -18,4 +19,21 @@ t.test('each spawn has its own settings, also after the death of its thread', as
     t.same(fates, [[], [], 'ACTOR_DEAD', []])
     await system.killWorker(1)
   }
+})
+
+t.test('a lone order leaves at once, and the next before its actor can be looked up', async (t) => {
+  await using system = await System.start({ workers: 1 })
+  const input = new Int32Array(new SharedArrayBuffer(4))
+  // This thread stays blocked, so an order that is still here never arrives.
+  const startsAfter = (count: number) => {
+    Atomics.wait(input, BEGUN, count, 60_000)
+    return Atomics.load(input, BEGUN)
+  }
+  await system.spawn(starter, 'loaded', { input })
+  const spawns = [system.spawn(starter, 'first', { input })]
+  t.equal(startsAfter(1), 2)
+  spawns.push(system.spawn(starter, 'second', { input }))
+  system.lookup(starter, 'second')
+  t.equal(startsAfter(2), 3)
+  await Promise.all(spawns)
 })

@@ -152,6 +152,7 @@ const DEFAULT_WORKERS_MAX = 8
 const BLOCKED_TIMEOUT_MS_MIN = 100
 const ASK_TIMEOUT_MS = 30_000
 const CLOSE_TIMEOUT_MS = 5000
+const SPAWNS_PER_FLUSH = 64
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
 export class System implements AsyncDisposable {
@@ -168,6 +169,8 @@ export class System implements AsyncDisposable {
   #reader: SystemReader | undefined
   readonly #stopOrder: SystemParts['stopOrder']
   #serial = 0
+  /** How many spawns wait for their actors' starts. */
+  #spawning = 0
   #hasSpawnedInline = false
   #pools: Pools | undefined
   #closing: { readonly done: Promise<void>; readonly closing: Closing } | undefined
@@ -593,9 +596,10 @@ export class System implements AsyncDisposable {
           target.worker === MAIN ? undefined : definition && this.#rules.signatureOf(definition),
       }),
     )
-    // The threads must have their orders before another thread can look the address up.
-    endpoint.peers.flush()
+    // The orders of a loop of spawns share a batch, but a lone one must not wait for what its caller does next.
+    if (this.#spawning++ % SPAWNS_PER_FLUSH === 0) endpoint.peers.flush()
     const failure = isPool ? (await Promise.all(starts)).find(Boolean) : await starts[0]
+    this.#spawning--
     const ref = endpoint.refs.refOf(address)
     if (failure === undefined) return ref
     directory.remove(address)
@@ -628,6 +632,8 @@ export class System implements AsyncDisposable {
 
   #find(name: string, id: string): Ref | undefined {
     if (this.#endpoint.isClosed) return undefined
+    // An actor's thread must have its order before another thread has its ref.
+    if (this.#spawning > 0) this.#endpoint.peers.flush()
     const address = this.#directory.find(name, id)
     return address && this.#endpoint.refs.refOf(address)
   }
