@@ -36,7 +36,7 @@ export interface ChannelOwner extends DropRecipients {
   requestThread(thread: number, pool: string): void
   readonly options: { readonly workers: number }
   /** Settles an ask with its result. */
-  answered(ask: number, value: Packed): void
+  answered(ask: number, value: Packed, offset?: number): void
 }
 
 /** Messages in flight to one actor. */

@@ -46,7 +46,7 @@ import {
 import type { Peer } from '../transport/peer.ts'
 import { discardIn, Peers } from '../transport/peers.ts'
 import { ThreadTable } from '../transport/thread-table.ts'
-import { discard, type Packed, pack, unpack } from '../values/packed.ts'
+import { discard, type Packed, pack, packArguments, unpack } from '../values/packed.ts'
 import { isRef, RefTable } from '../values/thread-ref.ts'
 import { packThrown, type Thrown, unpackThrown } from '../values/thrown.ts'
 import { withDeadline } from './handler-deadline.ts'
@@ -197,7 +197,7 @@ export class Endpoint implements Thread, ChannelOwner {
   call<Result>(thread: number, label: string, name: string, ...args: unknown[]): Promise<Result> {
     return new Promise<unknown>((resolve, reject) => {
       this.checkOpen()
-      const packed = pack(args, this.refs)
+      const packed = packArguments(args, this.refs)
       const ask = this.asks.open(label, name, Number.POSITIVE_INFINITY, resolve, reject)
       ask.worker = thread
       // As with another thread, callbacks that are due run between the steps of `close`.
@@ -328,12 +328,12 @@ export class Endpoint implements Thread, ChannelOwner {
     }
   }
 
-  answered(number: number, value: Packed): void {
+  answered(number: number, value: Packed, offset = 0): void {
     const ask = this.asks.take(number)
     if (ask === undefined) return discard(value)
     this.runQueue.hasMicrotasks = true
     try {
-      const result = unpack(value, this.refs)
+      const result = unpack(value, this.refs, offset)
       ask.items?.willEndWith(value)
       ask.resolve(result)
     } catch (error) {

@@ -114,14 +114,17 @@ export class JobQueue {
   readonly memory: SharedArrayBuffer
   /** How many slots the sender may use. */
   readonly slots: number
-  readonly #bytes: Buffer
+  /** All of `memory`. A value in a slot begins at `inlineOffsetOf`. */
+  readonly bytes: Buffer
   readonly #words: Int32Array
   readonly #doubles: Float64Array
+  /** The sender's last reading of HEAD. The members keep writing that word, so each reading waits for their caches. */
+  #knownHead = 0
 
   constructor(memory: SharedArrayBuffer, slots = 0) {
     this.slots = slots
     this.memory = memory
-    this.#bytes = Buffer.from(memory)
+    this.bytes = Buffer.from(memory)
     this.#words = new Int32Array(memory)
     this.#doubles = new Float64Array(memory)
   }
@@ -138,8 +141,11 @@ export class JobQueue {
 
   /** Withdrawn jobs keep their position in the ring until those before them are taken. */
   get hasRoom(): boolean {
-    if (this.length === POSITIONS) this.#skipEnded()
-    return this.length < POSITIONS
+    const tail = this.#words[TAIL] as number
+    if (((tail - this.#knownHead) | 0) < POSITIONS) return true
+    this.#skipEnded()
+    this.#knownHead = Atomics.load(this.#words, HEAD)
+    return ((tail - this.#knownHead) | 0) < POSITIONS
   }
 
   get isEmpty(): boolean {
@@ -232,15 +238,15 @@ export class JobQueue {
     else Atomics.and(this.#words, FREE_THREADS, ~(1 << thread))
   }
 
-  /** The arguments or the answer that a slot holds itself. */
+  /** The arguments that a slot holds itself. */
   inlineBytes(slot: number): Uint8Array {
     const start = inlineOffsetOf(slot)
-    return this.#bytes.subarray(start, start + (this.#words[wordOf(slot) + LENGTH] as number))
+    return this.bytes.subarray(start, start + (this.#words[wordOf(slot) + LENGTH] as number))
   }
 
   /** Copies the first `length` bytes of `from`. */
   writeInline(slot: number, from: Uint8Array, length: number): void {
-    const bytes = this.#bytes
+    const bytes = this.bytes
     const start = inlineOffsetOf(slot)
     for (let at = 0; at < length; at++) bytes[start + at] = from[at] as number
     this.#words[wordOf(slot) + LENGTH] = length
@@ -325,7 +331,7 @@ export function lowestThreadOf(bits: number): number {
   return 31 - Math.clz32(bits & -bits)
 }
 
-function inlineOffsetOf(slot: number): number {
+export function inlineOffsetOf(slot: number): number {
   return FIRST_SLOT_BYTE + slot * SLOT_BYTES + INLINE_BYTE
 }
 

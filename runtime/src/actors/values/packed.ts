@@ -66,8 +66,8 @@ export function packReusable(value: unknown, refs: RefTable | undefined, root: s
   throw new ActorError('ACTOR_NOT_ENCODABLE', text)
 }
 
-/** The value again, with this thread's refs. Called once per packed value. */
-export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
+/** The value again, with this thread's refs. Called once per packed value. Bytes are read from `offset` on. */
+export function unpack(packed: Packed, refs: RefTable | undefined, offset = 0): unknown {
   if (isParcel(packed)) {
     if (packed.lost !== undefined) throw new ActorError('ACTOR_NOT_ENCODABLE', packed.lost)
     if (packed.isParked === true) Object.assign(packed, unpark(packed.transferred))
@@ -75,7 +75,7 @@ export function unpack(packed: Packed, refs: RefTable | undefined): unknown {
   }
   // Not `instanceof`, which fails across the realms of a test runner.
   if (!ArrayBuffer.isView(packed)) return packed
-  return readValue({ bytes: packed, blocks: NONE, handles: NONE }, refs)
+  return readValue({ bytes: packed, blocks: NONE, handles: NONE }, refs, offset)
 }
 
 /** A structured clone that keeps refs. */
@@ -143,6 +143,8 @@ export function hasHandles({ handles, transferred }: Parcel): boolean {
 
 export function isParcel(packed: unknown): packed is Parcel {
   if (typeof packed !== 'object' || packed === null || Array.isArray(packed)) return false
+  // A search of a typed array for a name is slow.
+  if (ArrayBuffer.isView(packed)) return false
   // Plain data holds no bytes.
   return 'bytes' in packed && ArrayBuffer.isView(packed.bytes)
 }

@@ -27,8 +27,9 @@ type ViewClass = (new (
 export function readValue(
   parcel: Omit<format.Parcel, 'transferred'>,
   refs: RefTable | undefined,
+  offset = 0,
 ): unknown {
-  return new Reader(parcel, refs).value()
+  return new Reader(parcel, refs, offset).value()
 }
 
 class Reader {
@@ -37,10 +38,15 @@ class Reader {
   readonly #bytes: Buffer
   readonly #objects: unknown[] = []
   readonly #keyLists: string[][] = []
-  #at = 0
+  #at: number
 
-  constructor(parcel: Omit<format.Parcel, 'transferred'>, refs: RefTable | undefined) {
+  constructor(
+    parcel: Omit<format.Parcel, 'transferred'>,
+    refs: RefTable | undefined,
+    offset: number,
+  ) {
     const { bytes } = parcel
+    this.#at = offset
     this.#parcel = parcel
     this.#refs = refs
     this.#bytes = Buffer.isBuffer(bytes)

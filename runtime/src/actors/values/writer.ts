@@ -89,9 +89,10 @@ class Writer {
   #bytes: Buffer
   #at = 0
   #arguments: unknown
-  readonly #objects: object[] = []
+  /** Undefined at first: a `push` to an empty array reserves 17 items, and most values have one object at most. */
+  #objects: object[] | undefined
   #numbers: Map<object, number> | undefined
-  readonly #keyLists: (readonly string[])[] = []
+  #keyLists: (readonly string[])[] | undefined
   #blocks: (string | Uint8Array)[] | undefined
   #handles: unknown[] | undefined
   #transferred: Set<object> | undefined
@@ -175,12 +176,13 @@ class Writer {
 
   /** -1 for an object that has not been written. */
   #numberOf(object: object): number {
-    if (this.#numbers === undefined) return this.#objects.indexOf(object)
+    if (this.#numbers === undefined) return this.#objects?.indexOf(object) ?? -1
     return this.#numbers.get(object) ?? -1
   }
 
   #add(object: object): void {
     if (this.#numbers !== undefined) this.#numbers.set(object, this.#numbers.size)
+    else if (this.#objects === undefined) this.#objects = [object]
     else if (this.#objects.push(object) > FEW_OBJECTS)
       this.#numbers = new Map(this.#objects.map((each, number) => [each, number]))
   }
@@ -223,6 +225,7 @@ class Writer {
 
   /** The objects of a list mostly have the same keys, which are then written once. */
   #keys(keys: readonly string[]): void {
+    this.#keyLists ??= []
     const lists = this.#keyLists
     const oldest = Math.max(0, lists.length - RECENT_KEY_LISTS)
     for (let number = lists.length - 1; number >= oldest; number--)

@@ -13,6 +13,7 @@ import {
   AT_SENDER,
   IN_SLOT,
   INLINE_BYTES_MAX,
+  inlineOffsetOf,
   type JobQueue,
   type QueueOffer,
   windowOf,
@@ -21,6 +22,7 @@ import type { Extent } from '../../transport/job-values.ts'
 import type { Parcel } from '../../values/format.ts'
 import { ARGUMENTS, discard, draftOf, hasHandles, keptParcel, sizeOf } from '../../values/packed.ts'
 import type { PoolOutlet } from '../../values/thread-ref.ts'
+import { Draft } from '../../values/writer.ts'
 import { BacklogWatch } from '../backlog-watch.ts'
 import { ACCEPTED, Channel } from '../channel.ts'
 import type { Channels } from '../channels.ts'
@@ -78,6 +80,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   readonly #number: number
   readonly #threads: ReadonlySet<number>
   readonly #hasOwnThreads: boolean
+  readonly #capacity: number
   /** 'stopping': the members are stopped once they have taken the jobs so far. */
   #phase: 'open' | 'stopping' | 'stopSent' | 'stopped' = 'open'
   /** From the first job, as many refs never send, until the last job of a stopped pool has ended. */
@@ -107,6 +110,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.key = keyOf(address)
     this.#threads = new Set(address.targets.map(({ worker }) => worker))
     this.#hasOwnThreads = address.targets.some(({ worker }) => worker > all.owner.options.workers)
+    this.#capacity = address.capacity * address.targets.length
     all.pools.set(this.#number, this)
     all.owner.watches.add(address, () => this.#stopped())
   }
@@ -143,7 +147,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   get #taken(): number {
     return this.#slots.filter(
-      (job) => job !== undefined && this.#queue.takerOf(job.slot) !== undefined,
+      (job) => job !== undefined && this.#queue().takerOf(job.slot) !== undefined,
     ).length
   }
 
@@ -216,7 +220,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     if (queue === undefined) return
     for (const slot of queue.takeAnswered()) {
       const job = this.#takenJob(slot)
-      if (job.ask !== undefined) this.all.owner.answered(job.ask.number, queue.inlineBytes(slot))
+      if (job.ask !== undefined)
+        this.all.owner.answered(job.ask.number, queue.bytes, inlineOffsetOf(slot))
       this.#end(job)
     }
     this.#advance()
@@ -239,28 +244,28 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   /** The time from which the default timeout of a job counts: its start, and until then the pool's last progress. */
   countsFrom({ slot }: Job): Millis {
-    const queue = this.#queue
+    const queue = this.#queue()
     return slot >= 0 && queue.takerOf(slot) !== undefined ? queue.takenAt(slot) : queue.progressAt
   }
 
   /** True if the job has not begun, and never will. Otherwise its member learns that the caller has given up. */
   withdraw(job: Job): boolean {
     assert(job.slot !== ENDED, 'an ask ends with its job')
-    if (job.slot === WAITING || this.#queue.withdraw(job.slot)) {
+    if (job.slot === WAITING || this.#queue().withdraw(job.slot)) {
       this.#end(job)
       // Not at once: the same signal may be about to withdraw the jobs behind this one.
       queueMicrotask(() => this.#advance())
       return true
     }
     if (job.args !== undefined) return true
-    const thread = this.#queue.takerOf(job.slot) as number
+    const thread = this.#queue().takerOf(job.slot) as number
     this.all.owner.peers.at(thread).sendNow([ABORT, this.key, job.ask?.number ?? 0])
     return false
   }
 
   /** Once no member can start, the asks that wait get the cause rather than their timeout. Tells stay. */
   cannotStart(member: string, error: unknown): void {
-    const queue = this.#queue
+    const queue = this.#queue()
     const { progressAt } = queue
     this.#failing.set(member, progressAt)
     if (this.address.targets.some(({ key }) => this.#failing.get(key) !== progressAt)) return
@@ -277,8 +282,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   rejectOverdue(thread: number, at: Millis): void {
     const { jobTimeoutMs = Number.POSITIVE_INFINITY } = this.address
     for (const { ask, slot, message } of this.#jobsOf(thread)) {
-      if (ask === undefined || !this.#queue.hasArguments(slot)) continue
-      if (at - this.#queue.takenAt(slot) <= jobTimeoutMs) continue
+      if (ask === undefined || !this.#queue().hasArguments(slot)) continue
+      if (at - this.#queue().takenAt(slot) <= jobTimeoutMs) continue
       const error = jobTimeoutError(this.address, message, jobTimeoutMs)
       this.all.owner.asks.take(ask.number)?.reject(error)
     }
@@ -320,11 +325,8 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.pace?.close()
   }
 
-  get #capacity(): number {
-    return this.address.capacity * this.address.targets.length
-  }
-
-  get #queue(): JobQueue {
+  /** Not a getter: V8 calls into its runtime for each use of a private one. */
+  #queue(): JobQueue {
     assert(this.#shared !== undefined, 'a pool with jobs has a queue')
     return this.#shared
   }
@@ -341,7 +343,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   #isUntaken(job: Job | undefined): boolean {
     if (job === undefined || job.slot === ENDED) return false
-    return job.slot === WAITING || this.#queue.takerOf(job.slot) === undefined
+    return job.slot === WAITING || this.#queue().takerOf(job.slot) === undefined
   }
 
   #endBacklog(): void {
@@ -357,14 +359,14 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   #offer(thread: number): void {
     const { all } = this
-    const queue = this.#queue.memory
+    const queue = this.#queue().memory
     const offer: QueueOffer = { number: this.#number, queue, values: all.jobValues.memory }
     all.owner.notify(thread, 'jobs', this.key, offer)
   }
 
   #jobsOf(thread: number): Job[] {
     return this.#slots.filter(
-      (job): job is Job => job !== undefined && this.#queue.takerOf(job.slot) === thread,
+      (job): job is Job => job !== undefined && this.#queue().takerOf(job.slot) === thread,
     )
   }
 
@@ -375,7 +377,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   }
 
   #hasSlot(): boolean {
-    const queue = this.#queue
+    const queue = this.#queue()
     return (this.#freeSlots.length > 0 || this.#slots.length < queue.slots) && queue.hasRoom
   }
 
@@ -385,7 +387,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.#freeSlots.pop()
     this.#slots[slot] = job
     job.slot = slot
-    const queue = this.#queue
+    const queue = this.#queue()
     const sleeping = queue.push(slot, {
       message: this.address.messages.indexOf(job.message),
       ask: job.ask?.number ?? 0,
@@ -422,10 +424,12 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
 
   /** Puts the arguments where any member can read them, if they can be shared and there is room. */
   #place(job: Job, args: Parcel, slot: number): number {
-    const { bytes, blocks } = args
+    // A draft would make a view for its `bytes`.
+    const bytes = args instanceof Draft ? args.buffer : args.bytes
+    const length = args instanceof Draft ? args.length : bytes.length
     const canShare = !hasHandles(args)
-    if (canShare && blocks.length === 0 && bytes.length <= INLINE_BYTES_MAX) {
-      this.#queue.writeInline(slot, bytes, bytes.length)
+    if (canShare && args.blocks.length === 0 && length <= INLINE_BYTES_MAX) {
+      this.#queue().writeInline(slot, bytes, length)
       job.args = undefined
       return IN_SLOT
     }
@@ -452,7 +456,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   /** Makes room for a value, without waiting for credits, so that a long loop of sends reuses the same memory. */
   #freeCopied(sizeBytes: number): void {
     for (let job = this.#uncopied.first; job !== undefined; job = this.#uncopied.first) {
-      const isInUse = job.extent !== undefined && !this.#queue.isCopied(job.slot)
+      const isInUse = job.extent !== undefined && !this.#queue().isCopied(job.slot)
       if (isInUse && !this.#waitUntilCopied(job, sizeBytes)) return
       this.#freeExtent(job)
       this.#uncopied.shift()
@@ -464,7 +468,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     // A member on this thread could not take the job meanwhile.
     if (!isNeeded || job === this.#slowJob || this.#threads.has(this.all.owner.index)) return false
     const timeoutMs = Math.max(WAIT_MS_MIN, (WAIT_MS_PER_MIB * sizeBytes) / 2 ** 20)
-    if (this.#queue.waitUntilCopied(job.slot, timeoutMs)) return true
+    if (this.#queue().waitUntilCopied(job.slot, timeoutMs)) return true
     this.#slowJob = job
     return false
   }
@@ -539,7 +543,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
   /** The jobs that no member has taken, and now none will. */
   #withdrawAll(): Job[] {
     const jobs = this.#slots.filter(
-      (job): job is Job => job !== undefined && this.#queue.withdraw(job.slot),
+      (job): job is Job => job !== undefined && this.#queue().withdraw(job.slot),
     )
     for (let job = this.#waiting.shift(); job !== undefined; job = this.#waiting.shift()) {
       this.all.waiting--
