@@ -99,7 +99,9 @@ export class Host implements Receiver {
     endpoint.serve('introduce', (from, address: Address) =>
       this.openKeyed().introduce(from, address),
     )
-    endpoint.serve('spawnChild', (_, order: ChildOrder) => this.openRemoteParents().spawn(order))
+    endpoint.serve('spawnChild', (from, order: ChildOrder) =>
+      this.openRemoteParents().spawnFirst(from, order),
+    )
     endpoint.serve('jobs', (from, pool: string, offer: QueueOffer) =>
       this.#pools.get(pool)?.add(endpoint.peers.at(from), offer),
     )

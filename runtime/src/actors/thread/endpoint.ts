@@ -190,7 +190,7 @@ export class Endpoint implements Thread, ChannelOwner {
   }
 
   notify(thread: number, name: string, ...args: unknown[]): void {
-    this.peers.at(thread).send([CALL, 0, name, pack(args, this.refs)])
+    this.peers.at(thread).send([CALL, 0, name, packArguments(args, this.refs)])
   }
 
   /** Calls a service, without a deadline. `label` names what the call is about, in errors. */

@@ -1,7 +1,7 @@
 // What a parent's thread and the thread of its child say to each other.
 //
-//   parent's thread ──▶ child's thread   spawnChild, startChild, endChild, resumeChild, killChild, descendantsEnded,
-//                                        abortSignals, killIfStuck
+//   parent's thread ──▶ child's thread   spawnChild, spawnSibling, startChild, endChild, resumeChild, killChild,
+//                                        descendantsEnded, abortSignals, killIfStuck
 //   child's thread ──▶ parent's thread   childFailed, childEscalated, childUnloadable, childHasHooks
 //   any thread ──▶ parent's thread       childStops
 //

@@ -190,3 +190,32 @@ for (const worker of [1, 3]) {
     })
   }
 }
+
+t.test(
+  'children on one thread keep their own parents and settings, also after its death',
+  async (t) => {
+    await using it = await family(2)
+    const { system, log, parent, spawn, kill } = it
+    const other = await system.spawn(node, 'other', { input: log, worker: 1 })
+    const stops = { worker: 2, supervise: 'stop' } as const
+    const plans = [
+      [parent, { worker: 2 }],
+      [parent, { worker: 2 }],
+      [parent, stops],
+      [parent, stops],
+      [other, stops],
+      [other, { worker: 2 }],
+    ] as const
+    for (const start of [1, 2]) {
+      const fates = []
+      for (const [at, [below, options]] of plans.entries()) {
+        const { ask } = await spawn(`${start}-${at}`, options, below)
+        t.same(await ask.where(), [2, below])
+        await t.rejects(ask.fail(), { message: new RegExp(`^node/${start}-${at} failed`) })
+        fates.push(await ask.seen().catch((error: { code: string }) => error.code))
+      }
+      t.same(fates, [[], [], 'ACTOR_DEAD', 'ACTOR_DEAD', 'ACTOR_DEAD', []])
+      await kill(2)
+    }
+  },
+)

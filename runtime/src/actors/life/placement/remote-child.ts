@@ -14,6 +14,7 @@ import type { PendingTimer } from '../../scheduling/timers.ts'
 import type { Cell } from '../cell.ts'
 import { backoffAfter, directiveFor, escalateTo, stopsAlone } from '../supervision.ts'
 import { type ChildOrder, packReason } from './child-order.ts'
+import { sendOrder } from './sibling-orders.ts'
 import { restartSiblings } from './siblings.ts'
 
 /** How long a blocked child may hold up the hook of its parent, once `close` has begun to stop actors. */
@@ -54,7 +55,7 @@ export class RemoteChild {
     this.#definition = definition
     this.#onGone = onGone
     this.#beganAt = endpoint.clock.now()
-    this.notify('spawnChild', order)
+    this.#sendOrder(order)
     endpoint.watches.add(
       order.address,
       () => {},
@@ -137,7 +138,7 @@ export class RemoteChild {
     this.#hasLostThread = true
     if (!this.#supervise(new ActorError('ACTOR_DEAD', text), true, siblingRestarts)) return
     // At once, so that its messages wait for it there.
-    this.notify('spawnChild', { ...this.order, hasRun: 'yes' })
+    this.#sendOrder({ ...this.order, hasRun: 'yes' })
   }
 
   /** A module that has never loaded is not tried again, as after `system.spawn`. */
@@ -186,6 +187,10 @@ export class RemoteChild {
     const backoff = this.#restart?.backoff
     if (backoff !== undefined) this.parent.endpoint.runQueue.timers.cancel(backoff)
     this.#restart = undefined
+  }
+
+  #sendOrder(order: ChildOrder): void {
+    sendOrder(this.parent.endpoint.peers.at(this.worker), order, this.notify.bind(this))
   }
 
   #leave(): void {

@@ -1,7 +1,8 @@
 // The children that the actors of one thread have on other threads.
-import type { Address } from '../../api/address.ts'
+import type { Address, DefinitionSource } from '../../api/address.ts'
 import { checkInteger, checkNoDecider, invalid } from '../../api/options.ts'
 import type { AnyDefinition, ChildOptions } from '../../definitions/definition.ts'
+import { type Outline, outlineOf } from '../../definitions/keys.ts'
 import { MAIN } from '../../thread/endpoint.ts'
 import { chosenThreadOf } from '../../thread/near.ts'
 import { type Thrown, unpackThrown } from '../../values/thrown.ts'
@@ -22,6 +23,7 @@ export class RemoteChildren {
   readonly #children = new Map<string, RemoteChild>()
   /** How many children each instance has spread. A restarted parent gives its children the same threads. */
   readonly #spread = new WeakMap<Instance, number>()
+  readonly #sources = new WeakMap<Outline, DefinitionSource>()
 
   constructor(host: Host) {
     this.#host = host
@@ -85,7 +87,9 @@ export class RemoteChildren {
     const host = this.#host
     const key = this.#freeKey(parts.key, worker)
     const order = {
-      ...sourceFor(host, definition),
+      ...this.#sources.getOrInsertComputed(outlineOf(definition), () =>
+        sourceFor(host, definition),
+      ),
       key,
       address: { ...parts.address, targets: [{ worker, key }] },
       settings: parts.settings,

@@ -2,6 +2,8 @@
 //
 // A third thread may have a child's ref, and send to it, before the order to spawn the child has been read here. So
 // what arrives for an unknown child waits until the parent's thread has answered a ping, which follows that order.
+
+import { assert } from '@actorlog/assert'
 import { ActorError } from '../../../errors.ts'
 import { labelOf } from '../../api/address.ts'
 import { isDefinition } from '../../definitions/definition.ts'
@@ -17,6 +19,7 @@ import { finish } from '../stopping.ts'
 import { endForSibling } from '../supervision.ts'
 import { type ChildOrder, type SentReason, unpackReason } from './child-order.ts'
 import { parentThreadOf } from './placed-keys.ts'
+import { orderOfSibling, type Sibling } from './sibling-orders.ts'
 
 /** Does what has arrived for a child. `cell` is undefined if there is no such child. */
 type Arrival = (cell: Cell | undefined) => void
@@ -35,10 +38,17 @@ export class RemoteParents {
   readonly #unclaimed = new Set<Cell>()
   /** By key: the children that have stopped, until their descendants on other threads have ended. */
   readonly #ending = new Map<string, Promise<unknown>>()
+  /** By the thread that has sent it, the last whole order without its input. */
+  readonly #lastOrders: (ChildOrder | undefined)[] = []
 
   constructor(host: Host) {
     this.#host = host
     const { endpoint, actors } = host
+    endpoint.serve('spawnSibling', (from, ...sibling: Sibling) => {
+      const last = this.#lastOrders[from]
+      assert(last !== undefined, 'a whole order comes before that of a sibling')
+      this.#spawn(orderOfSibling(last, endpoint.index, sibling))
+    })
     endpoint.serve('startChild', (_, key: string, failures: number) => {
       const cell = actors.get(key)
       if (cell?.order === undefined || cell.definition !== undefined) return
@@ -64,7 +74,13 @@ export class RemoteParents {
     endpoint.onThreadDied((thread, reason) => this.#parentsDied(thread, reason))
   }
 
-  spawn(order: ChildOrder): void {
+  /** Its siblings may follow in a short form. */
+  spawnFirst(from: number, order: ChildOrder): void {
+    this.#lastOrders[from] = { ...order, input: undefined }
+    this.#spawn(order)
+  }
+
+  #spawn(order: ChildOrder): void {
     const known = this.#host.actors.get(order.key)
     const isSame = order.hasRun === 'yes' && known?.order?.spawnedAt === order.spawnedAt
     const isClaimed = known !== undefined && isSame && this.#unclaimed.delete(known)
