@@ -1,5 +1,6 @@
 // Plain actors beside Erlang's processes and nact: four loads of the Savina suite (Imam and Sarkar, 2014), awaited
 // asks, spawning, an idle actor's memory, and Skynet. `actorlog` and Erlang have two threads, and nact has one.
+// `placed` has two as well, and spawns the partners of a load `near` each other.
 //
 //   node bench/dist/savina.bench.js [--only ping-pong,skynet] [--rounds 5] [--peers erlang,nact] [--beside CHECKOUT]
 //     [--actors 20000] [--leaves 100000]
@@ -25,6 +26,8 @@ interface Load {
   readonly count?: number
   /** It fills the heap, so each round has a new process. */
   readonly spawns?: boolean
+  /** Only one of its actors has work at a time, so they lose nothing by sharing a thread. */
+  readonly takesTurns?: boolean
 }
 
 const { values } = parseArgs({
@@ -43,11 +46,11 @@ const leaves = Number(values.leaves)
 const rounds = wholeNumber('rounds', values.rounds)
 
 const LOADS: Readonly<Record<string, Load>> = {
-  'ping-pong': { size: 80_000, unit: 'messages/s' },
-  'thread-ring': { size: 100_000, unit: 'messages/s' },
+  'ping-pong': { size: 80_000, unit: 'messages/s', takesTurns: true },
+  'thread-ring': { size: 100_000, unit: 'messages/s', takesTurns: true },
   counting: { size: 1_000_000, unit: 'messages/s' },
   'fork-join': { size: 600_000, unit: 'messages/s' },
-  asks: { size: 30_000, unit: 'asks/s' },
+  asks: { size: 30_000, unit: 'asks/s', takesTurns: true },
   spawning: { size: wholeNumber('actors', values.actors), unit: 'actors/s', spawns: true },
   skynet: {
     size: leaves,
@@ -59,6 +62,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 const PEERS: Readonly<Record<string, () => Peer | undefined>> = { erlang, nact }
 const COMPARED = {
   actorlog: ['erlang', 'nact', 'beside'],
+  placed: ['erlang', 'nact', 'actorlog', 'beside'],
   'one thread': ['erlang', 'nact', 'beside, one thread'],
 }
 
@@ -83,6 +87,7 @@ function startOneThread({ spawns }: Load, checkout?: string): SideProcess {
 const loads = chosen('only', LOADS)
 const sides: Record<string, (load: Load) => SideProcess> = {
   actorlog: () => startActorlog(2),
+  placed: () => startActorlog(2),
   'one thread': startOneThread,
 }
 if (values.beside !== undefined) {
@@ -101,24 +106,28 @@ const warm = new Map<string, SideProcess>()
 const figures: Record<string, Figure> = {}
 for (const [name, load] of loads)
   for (const [label, start] of Object.entries(sides)) {
-    const { size, unit, count = size, spawns } = load
+    const { size, unit, count = size, spawns, takesTurns } = load
+    if (label === 'placed' && !takesTurns) continue
+    const work = label === 'placed' ? `${name}-placed` : name
     const kept = spawns ? undefined : (warm.get(label) ?? start(load))
     if (kept !== undefined) {
       warm.set(label, kept)
-      await kept.run(name, size)
+      await kept.run(work, size)
     }
     let last: Measured = {}
     const round = async (): Promise<number> => {
-      last = await (kept?.run(name, size) ?? runOnce(start(load), name, size))
+      last = await (kept?.run(work, size) ?? runOnce(start(load), work, size))
       return (1000 * count) / Number(last['ms'])
     }
     figures[`${name} ${label}`] = { unit, round }
     if (name === 'spawning')
       figures[`memory ${label}`] = { unit: 'bytes', round: () => Number(last['bytes']) }
+    if (name === 'skynet' && !Object.hasOwn(PEERS, label))
+      figures[`peak ${label}`] = { unit: 'MB', round: () => Number(last['peakMib']) }
   }
 
 const ratios: Record<string, [string, string]> = {}
-for (const name of [...Object.keys(LOADS), 'memory'])
+for (const name of [...Object.keys(LOADS), 'memory', 'peak'])
   for (const [own, others] of Object.entries(COMPARED))
     for (const other of others)
       ratios[`${name} ${own} / ${other}`] = [`${name} ${own}`, `${name} ${other}`]

@@ -1,11 +1,12 @@
-// Our side of `savina` and `many-actors`. The argument is the number of workers.
-import { argv } from 'node:process'
+// Our side of `savina`, `many-actors` and `main-thread`. The argument is the number of workers.
+import { argv, resourceUsage, threadCpuUsage } from 'node:process'
 import type { Ref } from 'actorlog/actors'
-import { actors, idle, member, meter, skynet } from './definitions.ts'
+import { actors, adder, idle, member, meter, skynet } from './definitions.ts'
 import { liveBytes } from './live-bytes.ts'
 import { BRANCHES, FORKS, type Measured, RING, serve, skynetSum, sumOf, timed } from './loads.ts'
 
 const WARM_UP_ACTORS = 10_000
+const OUTSTANDING = 256
 
 const workers = Number(argv[2])
 await using system = await actors.System.start({ workers, askTimeout: '10m' })
@@ -22,10 +23,12 @@ async function among(
   length: number,
   count: number,
   run: (first: Ref, others: Ref[]) => Promise<number>,
+  isPlaced = false,
 ): Promise<Measured> {
   const first = await system.spawn(member, 'first')
+  const options = isPlaced ? { near: first } : {}
   const others = await Promise.all(
-    Array.from({ length: length - 1 }, (_, at) => system.spawn(member, `${at}`)),
+    Array.from({ length: length - 1 }, (_, at) => system.spawn(member, `${at}`, options)),
   )
   const all = [first, ...others]
   await Promise.all(all.map((each, at) => each.ask.link(others[at] ?? first)))
@@ -52,6 +55,23 @@ async function warmUp(): Promise<void> {
   await Promise.all(refs.map((each) => system.stop(each)))
 }
 
+/** The CPU time of this thread for `count` calls, each of which gives 1. */
+async function onMainThread(
+  count: number,
+  call: (at: number) => Promise<number>,
+): Promise<Measured> {
+  let begun = 0
+  const caller = async (): Promise<number> => {
+    let sum = 0
+    while (begun < count) sum += await call(begun++)
+    return sum
+  }
+  const before = threadCpuUsage()
+  await timed(count, () => sumOf(OUTSTANDING, caller))
+  const { user, system: kernel } = threadCpuUsage(before)
+  return { cpuMs: (user + kernel) / 1000 }
+}
+
 await serve({
   'ping-pong': (count) => among(2, count, (first) => first.ask.circulate(count)),
   'thread-ring': (count) => among(RING, count, (first) => first.ask.circulate(count)),
@@ -59,6 +79,28 @@ await serve({
   'fork-join': (count) =>
     among(FORKS + 1, count, (first, others) => first.ask.fan(others, 'work', count)),
   asks: (count) => among(2, count, (first) => first.ask.askNext(count)),
+  'ping-pong-placed': (count) => among(2, count, (first) => first.ask.circulate(count), true),
+  'thread-ring-placed': (count) => among(RING, count, (first) => first.ask.circulate(count), true),
+  'asks-placed': (count) => among(2, count, (first) => first.ask.askNext(count), true),
+  async 'main-jobs'(count) {
+    const pool = system.lookup(adder, 'pool') ?? (await system.pool(adder, 'pool'))
+    return onMainThread(count, (at) => pool.ask.add(at + 1, -at))
+  },
+  async 'main-asks'(count) {
+    const even = system.lookup(adder, 'even') ?? (await system.spawn(adder, 'even'))
+    const odd = system.lookup(adder, 'odd') ?? (await system.spawn(adder, 'odd'))
+    return onMainThread(count, (at) => (at % 2 === 0 ? even : odd).ask.add(at + 1, -at))
+  },
+  async 'main-spawns'(count) {
+    const refs: Ref[] = []
+    const spawn = async (at: number): Promise<number> => {
+      refs.push(await system.spawn(idle, `${at}`))
+      return 1
+    }
+    const measured = await onMainThread(count, spawn)
+    await Promise.all(refs.map((each) => system.stop(each)))
+    return measured
+  },
   async spawning(count) {
     const before = await bytesOfAllThreads()
     const { refs, spawnMs, askMs } = await populate(count)
@@ -69,7 +111,8 @@ await serve({
     const size = leaves / BRANCHES
     const branch = async (at: number): Promise<number> =>
       (await system.spawn(skynet, `${at}`)).ask.sum(at * size, size)
-    return { ms: await timed(skynetSum(leaves), () => sumOf(BRANCHES, branch)) }
+    const ms = await timed(skynetSum(leaves), () => sumOf(BRANCHES, branch))
+    return { ms, peakMib: resourceUsage().maxRSS / 1024 }
   },
   async life(count) {
     await warmUp()

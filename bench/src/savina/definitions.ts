@@ -62,6 +62,11 @@ export const idle: ActorDefinition = actors.actor('idle', {
   on: { next: (state) => ++state.total },
 })
 
+export const adder: ActorDefinition = actors.actor('adder', {
+  module: import.meta.url,
+  on: { add: (_, a: number, b: number) => a + b },
+})
+
 export const skynet: ActorDefinition = actors.actor('skynet', {
   module: import.meta.url,
   on: {
