@@ -19,6 +19,7 @@ export class RegionWriter {
   #sentBytes = 0
   #pendingBytes = 0
   #copyBytes = COPY_BYTES_MIN
+  #isCorked = false
 
   /** `written` is the callback of every write to `socket`, and must call `flush`. */
   constructor(socket: NetSocket, written: () => void) {
@@ -52,7 +53,8 @@ export class RegionWriter {
       this.#sentBytes = 0
       this.#next++
     }
-    this.#cork(false)
+    // A full socket stays corked, which holds back only its last partial packet.
+    if (this.#pendingBytes === 0) this.#cork(false)
     this.#parts = this.#parts.slice(this.#next)
     this.#next = 0
   }
@@ -81,6 +83,8 @@ export class RegionWriter {
   }
 
   #cork(isCorked: boolean): void {
+    if (isCorked === this.#isCorked) return
+    this.#isCorked = isCorked
     const calls = systemCalls()
     const descriptor = descriptorOf(this.#socket)
     if (typeof calls !== 'string' && descriptor >= 0) calls.cork(descriptor, isCorked)

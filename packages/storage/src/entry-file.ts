@@ -1,6 +1,6 @@
 // A file of fixed-size entries, appended to or truncated at its end: the base of the three indexes. New entries are
 // buffered and written a few dozen at a time. The file may lag behind until the log is flushed, because recovery
-// rebuilds it. Indexes of old segments are not kept in memory: a search reads the file.
+// rebuilds it. Indexes are not kept in memory: a search reads the file, and may keep the last block that it has read.
 
 import { assert } from '@actorlog/assert'
 import type { File, Files } from '@actorlog/io-interfaces'
@@ -13,6 +13,12 @@ const BLOCK_BYTES = 4080
 /** Shared by all searches on this thread: no search keeps it past its call. */
 const block = new Uint8Array(BLOCK_BYTES)
 const blockView = new DataView(block.buffer)
+
+/** A copy of the file's entries from `first` on. */
+interface KeptBlock {
+  readonly first: number
+  readonly view: DataView
+}
 
 /** Entries in ascending order, numbered from 0. */
 export class EntryFile {
@@ -27,6 +33,7 @@ export class EntryFile {
   /** Entries were added or dropped; reset by the segment, which remembers what to sync. */
   hasChanged = false
   #tail: DataView | undefined
+  #kept: KeptBlock | undefined
 
   /** Reads only the file's size; a missing file has no entries, and is created by the first write. */
   constructor(files: Files, path: string, entryBytes: number) {
@@ -71,12 +78,17 @@ export class EntryFile {
     return new DataView(block.buffer, 0, entryBytes)
   }
 
-  /** Index of the last entry for which `holds` is true, or -1; it must hold for all entries before that one. */
-  search(holds: (view: DataView, at: number) => boolean): number {
+  /**
+   * Index of the last entry for which `holds` is true, or -1; it must hold for all entries before that one. With
+   * `isSequential`, the next such search is likely to end nearby, and then needs no read.
+   */
+  search(holds: (view: DataView, at: number) => boolean, isSequential = false): number {
     const { entryBytes } = this
     if (this.#tailCount > 0 && holds(this.view, 0)) {
       return this.#written + lastWhere(this.view, this.#tailCount, entryBytes, holds)
     }
+    const kept = isSequential ? this.#searchKept(holds) : undefined
+    if (kept !== undefined) return kept
     let low = 0
     let high = this.#written
     const blockEntries = Math.floor(BLOCK_BYTES / entryBytes)
@@ -88,6 +100,11 @@ export class EntryFile {
     }
     if (high === low) return -1
     this.#read(low, high - low)
+    if (isSequential)
+      this.#kept = {
+        first: low,
+        view: new DataView(block.buffer.slice(0, (high - low) * entryBytes)),
+      }
     return low + lastWhere(blockView, high - low, entryBytes, holds)
   }
 
@@ -96,6 +113,7 @@ export class EntryFile {
     if (count >= this.count) return
     this.hasChanged = true
     if (count < this.#written) {
+      this.#kept = undefined
       this.#open().truncate(count * this.entryBytes)
       this.#written = count
       this.#tailCount = 0
@@ -123,6 +141,17 @@ export class EntryFile {
   close(): void {
     this.#file?.close()
     this.#file = undefined
+    this.#kept = undefined
+  }
+
+  /** Undefined if the result may lie outside the kept block. */
+  #searchKept(holds: (view: DataView, at: number) => boolean): number | undefined {
+    if (this.#kept === undefined) return undefined
+    const { first, view } = this.#kept
+    const count = view.byteLength / this.entryBytes
+    const found = lastWhere(view, count, this.entryBytes, holds)
+    const mayBeLater = found === count - 1 && first + count < this.#written
+    return found < 0 || mayBeLater ? undefined : first + found
   }
 
   #open(): File {

@@ -9,7 +9,7 @@ import type { LentRegion, RegionEvents, RegionPlace } from './log-region.ts'
 import type { LogSlice, ReadOptions, SliceRead, SliceRegion } from './log-types.ts'
 import type { LogWriter } from './log-writer.ts'
 import { RecentReads } from './recent-batches.ts'
-import type { Segment } from './segment.ts'
+import type { BatchHeader, Segment } from './segment.ts'
 import { StorageError } from './storage-error.ts'
 
 /** Reads one log. */
@@ -42,11 +42,14 @@ export class LogReader {
         if (start === segment.sizeBytes || segment.batchSizeAt(start) > 0) continue
         throw new StorageError('CORRUPT', this.place.folder)
       }
-      const sizeBytes = sizeOf(segment, start, end, options)
+      const mayExceed = options.minOneBatch === true && end - start > options.maxBytes
+      const first = mayExceed ? segment.headerAt(start) : undefined
+      const sizeBytes = Math.min(end - start, Math.max(options.maxBytes, first?.sizeBytes ?? 0))
       // Unlike a scan, the writer cannot be misled by damage.
       const isEndKnown = isLast && (bound === segmentEnd || this.#writer.recent.find(bound) === end)
       return new Slice(this, segment, {
         endOffset: isEndKnown && sizeBytes === end - start ? bound : undefined,
+        first,
         offset,
         position: start,
         sizeBytes,
@@ -79,6 +82,8 @@ export class LogReader {
 interface SlicePlace {
   /** Given if the slice is known to end with a whole batch, below this offset. */
   readonly endOffset: number | undefined
+  /** Given if it has been read. */
+  readonly first: BatchHeader | undefined
   readonly offset: number
   readonly position: number
   readonly sizeBytes: number
@@ -95,6 +100,7 @@ class Slice implements LogSlice {
   readonly #segment: Segment
   readonly #offset: number
   readonly #endOffset: number | undefined
+  readonly #first: BatchHeader | undefined
   readonly #holdsBatch: boolean
 
   constructor(reader: LogReader, segment: Segment, place: SlicePlace) {
@@ -103,6 +109,7 @@ class Slice implements LogSlice {
     this.#segment = segment
     this.#offset = offset
     this.#endOffset = place.endOffset
+    this.#first = place.first
     this.#holdsBatch = holdsBatch
     this.position = position
     this.sizeBytes = sizeBytes
@@ -122,7 +129,11 @@ class Slice implements LogSlice {
       // Whole batches are served first: only a read that starts at the damage fails.
       if (at > 0 && typeof step !== 'number') break
       if (step === 'end' && !this.#mustHoldBatch(length)) break
-      if (typeof step !== 'number' || (at === 0 && this.#isOfElsewhere(target)))
+      if (
+        typeof step !== 'number' ||
+        (at === 0 &&
+          this.#isOfElsewhere(RecordBatch.baseOffset(target, 0), RecordBatch.lastOffset(target, 0)))
+      )
         throw new StorageError('CORRUPT', this.#reader.place.folder)
       endOffset = RecordBatch.nextOffset(target, at)
       at += step
@@ -157,11 +168,10 @@ class Slice implements LogSlice {
     const segment = this.#segment
     const { position, sizeBytes } = this
     if (!segment.prefetch(position, sizeBytes)) return undefined
-    const first = segment.headersFrom(position)
-    if (!first.next() || first.sizeBytes > sizeBytes) return undefined
-    const baseOffset = RecordBatch.baseOffset(first.bytes, first.at)
-    const lastOffset = RecordBatch.lastOffset(first.bytes, first.at)
-    if (this.#isOfElsewhere(first.bytes.subarray(first.at))) return undefined
+    const first = this.#first ?? segment.headerAt(position)
+    if (first === undefined || first.sizeBytes > sizeBytes) return undefined
+    const { baseOffset, lastOffset } = first
+    if (this.#isOfElsewhere(baseOffset, lastOffset)) return undefined
     const limit = position + sizeBytes
     const end =
       this.#endOffset === undefined
@@ -180,9 +190,8 @@ class Slice implements LogSlice {
   }
 
   /** A misdirected read may return valid batches from elsewhere, which must be neither served nor cached. */
-  #isOfElsewhere(first: Uint8Array): boolean {
-    if (RecordBatch.lastOffset(first, 0) < this.#offset) return true
-    const baseOffset = RecordBatch.baseOffset(first, 0)
+  #isOfElsewhere(baseOffset: number, lastOffset: number): boolean {
+    if (lastOffset < this.#offset) return true
     // After compaction this may be an ordinary gap, so a second read decides.
     return baseOffset > this.#offset && this.#segment.baseOffsetAt(this.position) !== baseOffset
   }
@@ -223,17 +232,6 @@ function endOfBatches(
     if (position + sizeBytes === limit) return { position: limit, offset, nextOffset }
   } while (scanner.next())
   return undefined
-}
-
-function sizeOf(
-  segment: Segment,
-  start: number,
-  end: number,
-  { maxBytes, minOneBatch }: ReadOptions,
-): number {
-  if (end - start <= maxBytes) return end - start
-  if (minOneBatch !== true) return maxBytes
-  return Math.min(end - start, Math.max(maxBytes, segment.batchSizeAt(start)))
 }
 
 function nothing(endOffset: number): SliceRead {

@@ -2,7 +2,7 @@
 import { type FileFault, type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import t from 'tap'
 import type { Log } from './index.ts'
-import { batch, FOLDER, filled, NOW, open } from './log.test.kit.ts'
+import { batch, CONFIG, FOLDER, filled, NOW, open } from './log.test.kit.ts'
 import { LogRegion } from './log-region.ts'
 
 function sendable(files: Files = new MemoryFiles()): Files {
@@ -43,6 +43,37 @@ t.test('from every offset and with any limit, a region equals a read', async (t)
   }
   t.same(wrong, [])
 })
+
+t.test(
+  'a sequential reader causes two reads for a region, and seldom one of the index',
+  async (t) => {
+    const reads = { log: 0, index: 0 }
+    const counting = faultyFiles(new MemoryFiles(), ({ operation, path }) => {
+      if (operation === 'read') reads[path.endsWith('.log') ? 'log' : 'index']++
+      return undefined
+    })
+    const config = { ...CONFIG, segmentBytes: 1 << 20, indexIntervalBytes: 1 }
+    const { log } = open(sendable(counting), { config })
+    const append = (valueBytes: number) => {
+      for (let count = 0; count < 2000; count++) log.append(batch({ valueBytes }), NOW)
+    }
+    const regions = () => {
+      const lengths: number[] = []
+      Object.assign(reads, { log: 0, index: 0 })
+      for (let offset = 0; offset < 1500; offset += 10) {
+        const slice = log.read(offset, { maxBytes: 1100, upTo: log.endOffset, minOneBatch: true })
+        lengths.push(slice?.region({ transferred: () => {}, failed: () => {} })?.region.length ?? 0)
+      }
+      return [...new Set(lengths)]
+    }
+    append(40)
+    t.same(regions(), [10 * batch({ valueBytes: 40 }).length])
+    t.ok(reads.log <= 2 * 150 + 1 && reads.index <= 20, JSON.stringify(reads))
+    log.truncateTo(0, NOW)
+    append(38)
+    t.same(regions(), [10 * batch({ valueBytes: 38 }).length])
+  },
+)
 
 const changes: Record<string, (log: Log, files: Files) => void> = {
   'a truncation and other appends': (log) => {

@@ -51,14 +51,15 @@ export class OffsetIndex {
 
   /** The last entry whose batch begins below `position`. */
   entryBefore(position: number): { position: number; lastOffset: number } | undefined {
-    let last: { position: number; lastOffset: number } | undefined
+    const last = { position: -1, lastOffset: -1 }
     // A binary search ends at the last entry that it has accepted, which saves reading that again.
-    this.#entries.search((view, at) => {
+    const isBefore = (view: DataView, at: number): boolean => {
       if (view.getInt32(at + 4) >= position) return false
-      last = { position: view.getInt32(at + 4), lastOffset: this.#baseOffset + view.getInt32(at) }
+      last.position = view.getInt32(at + 4)
+      last.lastOffset = this.#baseOffset + view.getInt32(at)
       return true
-    })
-    return last
+    }
+    return this.#entries.search(isBefore, true) < 0 ? undefined : last
   }
 
   /** Where the last entry's batch begins. */

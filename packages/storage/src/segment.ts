@@ -23,9 +23,17 @@ import { TransactionIndex } from './transaction-index.ts'
 
 /** Shared by all lookups on this thread: no lookup keeps it past its call. */
 const lookupBuffer = new Uint8Array(LOOKUP_BUFFER_BYTES)
+const headerBuffer = lookupBuffer.subarray(0, RecordBatch.HEADER_BYTES)
 
 /** The indexes that every segment has. */
 const INDEX_SUFFIXES = [OFFSET_INDEX_SUFFIX, TIME_INDEX_SUFFIX] as const
+
+/** What a reader needs of a batch's header. */
+export interface BatchHeader {
+  readonly sizeBytes: number
+  readonly baseOffset: number
+  readonly lastOffset: number
+}
 
 /** A part of a log, from `baseOffset` up to the next segment's. */
 export class Segment {
@@ -276,9 +284,16 @@ export class Segment {
 
   /** Bytes of the batch at `position`, which must be the start of one; 0 when it is corrupt. */
   batchSizeAt(position: number): number {
-    const scanner = this.#lookup(position)
-    scanner.next()
-    return scanner.sizeBytes
+    return this.headerAt(position)?.sizeBytes ?? 0
+  }
+
+  /** Of the batch at `position`, which must be the start of one; undefined when it is corrupt. */
+  headerAt(position: number): BatchHeader | undefined {
+    const scanner = this.scan(position, this.#writtenBytes, headerBuffer)
+    if (!scanner.next()) return undefined
+    const { bytes, at, sizeBytes } = scanner
+    const baseOffset = RecordBatch.baseOffset(bytes, at)
+    return { sizeBytes, baseOffset, lastOffset: RecordBatch.lastOffset(bytes, at) }
   }
 
   /**
@@ -286,9 +301,8 @@ export class Segment {
    * -1 when it is corrupt, or a different batch.
    */
   baseOffsetAt(position: number, least = 0): number {
-    const scanner = this.#lookup(position)
-    if (!scanner.next() || RecordBatch.nextOffset(scanner.bytes, scanner.at) <= least) return -1
-    return RecordBatch.baseOffset(scanner.bytes, scanner.at)
+    const header = this.headerAt(position)
+    return header === undefined || header.lastOffset < least ? -1 : header.baseOffset
   }
 
   /** The offset after the last batch, and whether the file ends with a whole one; scans from the last index entry. */
