@@ -68,6 +68,8 @@ export interface ClusterPlan {
   readonly controllers?: number
   /** Per broker; defaults to one. */
   readonly disks?: number
+  /** Absent: one. No scenario sets it, and no seed draws it. */
+  readonly threadsPerBroker?: number
   /**
    * The processing time of a node per message, in µs; absent: none. Messages that arrive meanwhile are delivered
    * together afterwards, as in a busy process.

@@ -1,6 +1,8 @@
 // Begins and heals faults in a simulated world, and records which of them acted, and where. In a run with an
 // application, its schedule says when; otherwise the plan's triggers do.
+
 import { assert } from '@actorlog/assert'
+import { brokerOf } from '@actorlog/broker'
 import { type BegunFault, brokersOf, faultKind, linksOf } from '@actorlog/chaos/faults'
 import type { PlannedFault } from '@actorlog/chaos/plan'
 import { markedWorld, type Removal, type World } from '@actorlog/chaos/world'
@@ -173,11 +175,6 @@ export class FaultInjector {
   get #nowUs(): number {
     return Math.round(this.#world.nowMs * US_PER_MS)
   }
-}
-
-/** Nodes are named after their brokers: `broker-2`. */
-function brokerOf(node: string): number {
-  return Number(node.slice(node.indexOf('-') + 1))
 }
 
 function nameOf({ kind }: PlannedFault): string {

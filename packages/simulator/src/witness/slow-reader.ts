@@ -13,6 +13,8 @@ const READS = 30
 export interface SlowReaderParts {
   readonly broker: number
   readonly disks: Pick<DiskPart, 'harm' | 'hasRules'>
+  /** A truncation ends the regions of a further thread. */
+  readonly mayLoseRegions: boolean
   later(us: number, event: () => void): void
   reread(region: RereadRegion): void
 }
@@ -53,7 +55,7 @@ export class SlowReader {
 
   /** False once the region is released. These reads must not make a slow disk slower, or a failing one fail. */
   #readAgain(held: Held): boolean {
-    const { broker, disks, reread } = this.#parts
+    const { broker, disks, mayLoseRegions, reread } = this.#parts
     const { region, sent } = held
     if (disks.hasRules || ++held.reads > READS) {
       region.release()
@@ -62,7 +64,7 @@ export class SlowReader {
     const bytes = new Uint8Array(region.length)
     const isRead = region.read(bytes, 0)
     // A fault may have failed the region since the last read.
-    if (isRead || disks.harm(broker) === 'none')
+    if (isRead || (disks.harm(broker) === 'none' && !mayLoseRegions))
       reread({ broker, sent, again: isRead ? bytes : undefined })
     return true
   }

@@ -1,5 +1,6 @@
 // Decides the fate of messages between brokers: the system asks about each, and the network part answers. Answers are
 // identified by the API of their request.
+import { nodeOfThread } from '@actorlog/broker'
 import type { Passage, PassageFate } from '@actorlog/runtime'
 import type { NetworkPart } from './parts.ts'
 
@@ -18,14 +19,15 @@ interface PeerRequest {
   readonly topics?: readonly { readonly partitions: readonly unknown[] }[]
 }
 
-/** Asks the network about each message between two brokers. Messages of the runtime always pass. */
+/** Asks the network about each message between two brokers. Those of the runtime, and within a broker, always pass. */
 export function peerJudge(
   network: Pick<NetworkPart, 'judge'>,
 ): (passage: Passage) => PassageFate | undefined {
   const apiKeys = new Map<number, number>()
   return ({ from, to, lane, message, ask }) => {
     if (lane === 'control') return undefined
-    const link = { from, to, plane: 'peer' } as const
+    const link = { from: nodeOfThread(from), to: nodeOfThread(to), plane: 'peer' } as const
+    if (link.from === link.to) return undefined
     if (message === undefined) {
       const apiKey = apiKeys.get(ask) ?? -1
       apiKeys.delete(ask)

@@ -3,6 +3,7 @@ import type { Cluster } from '@actorlog/broker'
 import type { PowerLoss, Processes, ProcessState, Removal } from '@actorlog/chaos/world'
 import type { Random } from '@actorlog/io-interfaces'
 import type { SimulatedSystem } from '@actorlog/runtime'
+import type { SimThreads } from './sim-threads.ts'
 
 const US_PER_MS = 1000
 /** A broker that is busy for less is only at work, and under load it may be so without a break. */
@@ -13,6 +14,7 @@ const RETRY_MS = 500
 /** What the processes need from the world. */
 export interface ProcessParts {
   readonly system: SimulatedSystem
+  readonly threads: SimThreads
   readonly cluster: Cluster
   /** Releases the broker's disk immediately, so that a fault may change it right after a kill. */
   leaveDisk(broker: number): void
@@ -52,8 +54,7 @@ export class SimProcesses implements Processes {
   }
 
   kill(broker: number): boolean {
-    const isThere = this.#parts.system.nodes.includes(`broker-${broker}`)
-    if (this.state(broker) === 'down' && !isThere) return false
+    if (this.#isOver(broker)) return false
     this.#parts.thaw(broker)
     this.#parts.leaveDisk(broker)
     this.#end(broker, this.#parts.cluster.kill(broker))
@@ -94,13 +95,16 @@ export class SimProcesses implements Processes {
   }
 
   slow(broker: number, factor: number): Removal {
-    const pace = this.#pace(broker)
-    pace.slow(factor)
-    return () => pace.slow(1)
+    const paces = this.#paces(broker)
+    for (const pace of paces) pace.slow(factor)
+    return () => {
+      for (const pace of paces) pace.slow(1)
+    }
   }
 
   occupy(broker: number, ms: number): void {
-    this.#pace(broker).occupyUntil((this.#parts.system.nowMs + ms) * US_PER_MS)
+    for (const pace of this.#paces(broker))
+      pace.occupyUntil((this.#parts.system.nowMs + ms) * US_PER_MS)
   }
 
   /** Still blocked: a disk call takes its time, even if the fault is over. */
@@ -108,20 +112,32 @@ export class SimProcesses implements Processes {
     const { nowMs } = this.#parts.system
     return (
       this.state(broker) !== 'down' &&
-      this.#pace(broker).busyUntilUs > (nowMs + TURN_MS_MAX) * US_PER_MS
+      this.#paces(broker).some((pace) => pace.busyUntilUs > (nowMs + TURN_MS_MAX) * US_PER_MS)
     )
   }
 
   crashActor(broker: number, kind: string): Removal | undefined {
-    return this.state(broker) === 'down' ? undefined : this.#pace(broker).crash(kind)
+    if (this.state(broker) === 'down') return undefined
+    const removals = this.#paces(broker).map((pace) => pace.crash(kind))
+    return () => {
+      for (const remove of removals) remove()
+    }
   }
 
   failStart(broker: number, how: { readonly atDiskCall?: number }): Removal {
     return this.#parts.failStart(broker, how)
   }
 
-  #pace(broker: number) {
-    return this.#parts.system.pace(`broker-${broker}`)
+  #paces(broker: number) {
+    const { system, threads } = this.#parts
+    return threads.of(broker).map((thread) => system.pace(thread))
+  }
+
+  /** It is down, and all of its threads are gone. */
+  #isOver(broker: number): boolean {
+    const { system, threads } = this.#parts
+    const isThere = threads.of(broker).some((thread) => system.nodes.includes(thread))
+    return this.state(broker) === 'down' && !isThere
   }
 
   #end(broker: number, end: Promise<void>): void {
@@ -134,8 +150,7 @@ export class SimProcesses implements Processes {
 
   #startWanted(broker: number): void {
     const { system, cluster } = this.#parts
-    const isOver = this.state(broker) === 'down' && !system.nodes.includes(`broker-${broker}`)
-    if (!isOver || !this.#wanted.has(broker)) return
+    if (!this.#isOver(broker) || !this.#wanted.has(broker)) return
     if (this.#starting.has(broker) || this.#resting.has(broker)) return
     this.#starting.add(broker)
     const started = cluster.restart(broker).then(

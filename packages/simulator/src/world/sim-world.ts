@@ -1,7 +1,7 @@
 // A simulated world: the actor system, the parts around it, and the cluster that runs in it.
 
 import { kinds } from '@actorlog/actors'
-import { Cluster, type ClusterEvent } from '@actorlog/broker'
+import { brokerOf, Cluster, type ClusterEvent, nodeOfThread } from '@actorlog/broker'
 import { uuidFromBytes } from '@actorlog/bytes'
 import type { Plan } from '@actorlog/chaos/plan'
 import {
@@ -29,6 +29,7 @@ import { ProgramTap } from './program-tap.ts'
 import { SimClients } from './sim-clients.ts'
 import { SimMarkers } from './sim-markers.ts'
 import { SimProcesses } from './sim-processes.ts'
+import { SimThreads } from './sim-threads.ts'
 import { SimView } from './sim-view.ts'
 import { SystemKernel } from './system-kernel.ts'
 
@@ -46,6 +47,7 @@ export interface WorldParts {
   readonly calls: CallPart
   readonly tap: ProgramTap
   readonly markers: SimMarkers
+  readonly threads: SimThreads
 }
 
 /** The active faults, in words, which losses are attributed to. */
@@ -64,6 +66,7 @@ export class SimWorld implements World, WorldParts {
   readonly calls: CallPart
   readonly tap: ProgramTap
   readonly markers: SimMarkers
+  readonly threads: SimThreads
   readonly clients: SimClients
   readonly scheduling: Scheduling
   /** Shows the invariants what happens. */
@@ -85,9 +88,10 @@ export class SimWorld implements World, WorldParts {
     wrapSources()
     const kernel = new SystemKernel()
     const activeFaults: ActiveFaults = { acting: () => 'nobody' }
+    const threads = new SimThreads(plan)
     const disks = openDisks(kernel, nodesOf(plan).length, {
       timestamp: () => kernel.system.timestamp,
-      occupy: (broker, ms) => wait(kernel, broker, ms),
+      occupy: (broker, ms) => wait(kernel, threads.of(broker), ms),
       cause: () => activeFaults.acting(),
       damaged: (broker, path) => world?.witness.diskDamaged(broker, path),
       renaming: (broker, path) => world?.witness.renaming(broker, path),
@@ -102,11 +106,13 @@ export class SimWorld implements World, WorldParts {
       calls: openCalls(kernel, network),
       tap: new ProgramTap(),
       markers: new SimMarkers(),
+      threads,
     }
     let world: SimWorld | undefined
     const nowUs = () => kernel.nowUs
     const broken = (finding: Finding) => world?.broken(finding)
-    const heldBytes = (broker: number) => kernel.system.inspect(`broker-${broker}`).heldBytes
+    const heldBytes = (broker: number) =>
+      threads.of(broker).reduce((sum, thread) => sum + kernel.system.inspect(thread).heldBytes, 0)
     const witness = new Witness({
       ...{ plan, invariants, disks, heldBytes, nowUs, broken },
       committed: (image) => world?.cluster.committed(image),
@@ -119,7 +125,7 @@ export class SimWorld implements World, WorldParts {
       arenaBytes: ARENA_BYTES,
       runsForAsks: false,
       judge: peerJudge(network),
-      witness: (node, kind, actor) => witness.seen(numberOf(node), kind, actor),
+      witness: (node, kind, actor) => witness.seen(brokerOf(node), kind, actor),
       doors: (node, { clock }) => doorsOf(parts, { kernel, witness }, node, clock),
       ...(observe === undefined ? {} : { observe }),
     })
@@ -145,6 +151,7 @@ export class SimWorld implements World, WorldParts {
     this.calls = parts.calls
     this.tap = parts.tap
     this.markers = parts.markers
+    this.threads = parts.threads
     this.cluster = new SimView(plan)
     this.clients = new SimClients({
       ...parts,
@@ -153,12 +160,12 @@ export class SimWorld implements World, WorldParts {
       view: this.cluster,
       bootstrap: new Map(this.cluster.brokers.map((broker) => [broker, addressOf(broker)])),
     })
-    this.scheduling = scheduling(this.system)
+    this.scheduling = scheduling(this.system, this.threads)
     this.system.watch((event) => {
       if (event.type !== 'nodeStopped' || this.#isOver) return
-      this.network.leave(event.node)
-      this.disks.leave(numberOf(event.node))
-      this.witness.brokerGone(numberOf(event.node))
+      this.network.leave(nodeOfThread(event.node))
+      this.disks.leave(brokerOf(event.node))
+      this.witness.brokerGone(brokerOf(event.node))
     })
   }
 
@@ -184,10 +191,10 @@ export class SimWorld implements World, WorldParts {
       timing,
       kafkaVersion,
     } = this.#plan.cluster
-    const { system, kernel, network } = this
-    for (const node of nodesOf(this.#plan)) {
-      system.pace(`broker-${node}`).messageUs = messageUs
-      await system.startNode(`broker-${node}`)
+    const { system, kernel, network, threads } = this
+    for (const thread of nodesOf(this.#plan).flatMap((node) => threads.of(node))) {
+      system.pace(thread).messageUs = messageUs
+      await system.startNode(thread)
     }
     const host = {
       system,
@@ -212,9 +219,10 @@ export class SimWorld implements World, WorldParts {
     }
     // Determines which voter stands for election first.
     const clusterId = uuidFromBytes(kernel.random('cluster-id').bytes(16), 0)
-    this.#brokers = await Cluster.start(host, clusterId, options)
+    this.#brokers = await Cluster.start(threads.grouped(host), clusterId, options)
     this.#processes = new SimProcesses({
       system,
+      threads,
       cluster: this.#brokers,
       leaveDisk: (broker) => this.disks.leave(broker),
       losePower: (broker, keeps, random) => this.disks.losePower(broker, keeps, random),
@@ -271,39 +279,46 @@ function doorsOf(
   node: string,
   clock: Clock,
 ) {
-  const broker = numberOf(node)
-  const sockets = parts.network.door(node)
+  const broker = brokerOf(node)
+  const party = nodeOfThread(node)
+  const sockets = parts.network.door(party)
   const later = (us: number, event: () => void): void =>
     void kernel.plan(us, () => sockets.now(event))
   const reader = new SlowReader({
     broker,
     disks: parts.disks,
+    mayLoseRegions: parts.threads.areSeveral,
     later,
     reread: (region) => witness.reread(region),
   })
   // A slow disk call returns at once here, and blocks the thread afterwards. A broker that times it must see that.
   const now = (): number => clock.now() + parts.disks.blockedMs(broker)
   return {
-    files: parts.disks.door(broker, (callback) => sockets.now(callback)),
+    files: parts.threads.files(node, () =>
+      parts.disks.door(broker, (callback) => sockets.now(callback)),
+    ),
     sockets: regionSockets(parts.calls.door(broker, parts.tap.sockets(broker, sockets)), {
       random: kernel.random(`regions/${node}`),
       later,
       sent: (region, bytes) => reader.hold(region, bytes),
     }),
     omits: parts.markers.omits,
-    clock: parts.clocks.door(node, { now, timestamp: () => clock.timestamp() }),
+    clock: parts.clocks.door(party, { now, timestamp: () => clock.timestamp() }),
   }
 }
 
-function scheduling(system: SimulatedSystem): Scheduling {
+function scheduling(system: SimulatedSystem, threads: SimThreads): Scheduling {
+  const pacesOf = (broker: number) => threads.of(broker).map((thread) => system.pace(thread))
   return {
     stallActors: (broker, kind) => {
-      const pace = system.pace(`broker-${broker}`)
-      pace.stall(kind)
-      return () => pace.release(kind)
+      const paces = pacesOf(broker)
+      for (const pace of paces) pace.stall(kind)
+      return () => {
+        for (const pace of paces) pace.release(kind)
+      }
     },
     postpone: (brokers) => {
-      const paces = brokers.map((broker) => system.pace(`broker-${broker}`))
+      const paces = brokers.flatMap(pacesOf)
       for (const pace of paces) pace.isPostponed = true
       return () => {
         for (const pace of paces) pace.isPostponed = false
@@ -312,10 +327,10 @@ function scheduling(system: SimulatedSystem): Scheduling {
   }
 }
 
-/** Blocks a broker for a disk call, behind those before it. */
-function wait({ system }: SystemKernel, broker: number, ms: number): void {
-  const pace = system.pace(`broker-${broker}`)
-  pace.occupyUntil(Math.max(system.nowMs * US_PER_MS, pace.busyUntilUs) + ms * US_PER_MS)
+/** Blocks the threads of a broker for a disk call, behind those before it. */
+function wait({ system }: SystemKernel, threads: readonly string[], ms: number): void {
+  for (const pace of threads.map((thread) => system.pace(thread)))
+    pace.occupyUntil(Math.max(system.nowMs * US_PER_MS, pace.busyUntilUs) + ms * US_PER_MS)
 }
 
 /** Ids of all nodes: brokers first, then dedicated controllers. */
@@ -325,8 +340,4 @@ function nodesOf({ cluster: { brokers, controllers = 0 } }: Plan): readonly numb
 
 function addressOf(broker: number): Address {
   return { host: HOST, port: PORT + broker }
-}
-
-function numberOf(node: string): number {
-  return Number(node.slice('broker-'.length))
 }
