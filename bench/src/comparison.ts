@@ -37,10 +37,10 @@ export interface ComparisonOptions {
   readonly hooks?: boolean | undefined
 }
 
-/** One cluster of the two. */
+/** One of the compared clusters. */
 export interface Side {
   /** Follows the names of its figures. */
-  readonly suffix: '' | 'There'
+  readonly suffix: string
   readonly bootstrapServers: string
   readonly pids: readonly number[]
   readonly cluster: LoadedCluster
@@ -58,10 +58,10 @@ export class Comparison {
   static async start(options: ComparisonOptions): Promise<Comparison> {
     const comparison = new Comparison(options['stop-idle'] === true || options.hooks === true)
     try {
-      await comparison.#startOurs('')
+      await comparison.startOurs('')
       if (options.hooks === true) {
         process.env['ACTORLOG_FAULT_HOOKS'] = 'off'
-        await comparison.#startOurs('There')
+        await comparison.startOurs('There')
       } else if (options.against !== undefined) {
         await comparison.#add('There', options.against, options.pids?.split(',').map(Number) ?? [])
       }
@@ -107,15 +107,20 @@ export class Comparison {
     this.#running = undefined
   }
 
-  async #startOurs(suffix: Side['suffix']): Promise<void> {
+  /** Adds a cluster of ours with further words for `start`; by default that of this checkout. */
+  async startOurs(suffix: string, more: readonly string[] = [], checkout?: string): Promise<Side> {
     const words = Object.entries(COMPARED_SETTINGS).map(([key, value]) => `--set=${key}=${value}`)
-    const started = await StartedCluster.start(join(this.folder, `home${suffix}`), words)
+    const home = join(this.folder, `home${this.sides.length}`)
+    const program = checkout && join(checkout, 'packages/actorlog/bin/actorlog.js')
+    const started = await StartedCluster.start(home, [...words, ...more], program)
     this.#started.push(started)
-    await this.#add(suffix, started.bootstrapServers, [started.pid])
+    return await this.#add(suffix, started.bootstrapServers, [started.pid])
   }
 
-  async #add(suffix: Side['suffix'], servers: string, pids: readonly number[]): Promise<void> {
+  async #add(suffix: string, servers: string, pids: readonly number[]): Promise<Side> {
     const cluster = await LoadedCluster.connect(servers, pids)
-    this.sides.push({ suffix, bootstrapServers: servers, pids, cluster })
+    const side = { suffix, bootstrapServers: servers, pids, cluster }
+    this.sides.push(side)
+    return side
   }
 }

@@ -4,6 +4,7 @@
 //   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713 [--stop-idle]
 //
 // With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
+// --beside DIR adds the brokers of another checkout. threads2 and threads4 are consume with so many threads for a broker.
 // big and small keep several requests in flight on one connection to each broker; connectionsBig and connectionsSmall
 // give each of those a connection.
 // --only big,small picks loads by the beginning of their names. --warm-up is the most seconds for one load on one side,
@@ -28,6 +29,7 @@ import { type WarmUp, type WarmUpRun, warmUp } from './warm-up.ts'
 const { values } = parseArgs({
   options: {
     ...COMPARISON_OPTIONS,
+    beside: { type: 'string' },
     gate: { type: 'boolean' },
     hooks: { type: 'boolean' },
     only: { type: 'string' },
@@ -62,6 +64,7 @@ function isWanted(name: string): boolean {
   return values.only?.split(',').some((word) => name.startsWith(word)) ?? true
 }
 
+const consume: Run = ({ cluster }) => cluster.consume(scaled(BIG), CONSUME_PASSES)
 const COMPARED: Readonly<Record<string, Run>> = {
   big: produce(BIG),
   small: produce(SMALL),
@@ -69,7 +72,7 @@ const COMPARED: Readonly<Record<string, Run>> = {
   connectionsSmall: produce({ ...SMALL, hasOwnConnections: true }),
   lz4: produce(compressed('lz4')),
   zstd: produce(compressed('zstd')),
-  consume: ({ cluster }) => cluster.consume(scaled(BIG), CONSUME_PASSES),
+  consume,
   single: ({ cluster }) => cluster.produceSingly(CONNECTIONS, TIMED_MS),
 }
 const OURS_ONLY: Readonly<Record<string, Run>> = {
@@ -109,8 +112,29 @@ async function addLoad(name: string, sides: readonly Side[], run: Run): Promise<
     const round = (): Promise<Throughput> => comparison.on(side, () => run(side))
     Object.assign(figures, throughputFigures(name, side.suffix, round, isLevel))
   }
-  ratios[name] = [name, `${name}There`]
-  ratios[`${name}Cpu`] = [`${name}Cpu`, `${name}CpuThere`]
+  for (const figure of [name, `${name}Cpu`]) {
+    ratios[figure] = [figure, `${figure}There`]
+    ratios[`${figure}ToBeside`] = [figure, `${figure}Beside`]
+  }
+}
+
+/** The cluster of `--beside`, if there is one. */
+async function startBeside(words: readonly string[] = []): Promise<Side[]> {
+  return values.beside === undefined
+    ? []
+    : [await comparison.startOurs('Beside', words, values.beside)]
+}
+
+async function addThreads(count: number): Promise<void> {
+  const name = `threads${count}`
+  if (!isWanted(name)) return
+  const words = [`--threads-per-broker=${count}`]
+  await addLoad(
+    name,
+    [await comparison.startOurs('', words), ...(await startBeside(words))],
+    consume,
+  )
+  ratios[`${name}ToOne`] = [name, 'consume']
 }
 
 /** One process of the client serves both sides, so that it is equally warm for them. */
@@ -156,12 +180,14 @@ async function addLatency(side: Side): Promise<void> {
 }
 
 try {
-  const { sides } = comparison
+  await startBeside()
+  const sides = [...comparison.sides]
   for (const [name, run] of Object.entries(COMPARED)) await addLoad(name, sides, run)
   for (const [name, run] of Object.entries(OURS_ONLY)) await addLoad(name, sides.slice(0, 1), run)
   await addClient('java')
   await addClient('librdkafka')
   if (isWanted('through')) for (const side of sides) await addLatency(side)
+  for (const count of [2, 4]) await addThreads(count)
   const rounds = Number(values.rounds)
   await bench({ name: 'load', figures, ratios, warmUpRounds: 0, rounds, details: { warmUps } })
 } finally {
