@@ -4,7 +4,7 @@
 //   node bench/dist/load.bench.js --against 127.0.0.1:29092 --pids 4711,4712,4713 [--stop-idle]
 //
 // With --hooks the other cluster is ours without fault hooks, which shows what they cost while none is armed.
-// --beside DIR adds the brokers of another checkout. threads2 and threads4 are consume with so many threads for a broker.
+// --beside DIR adds the brokers of another checkout. threads2 and threads4 are consume with more threads.
 // big and small keep several requests in flight on one connection to each broker; connectionsBig and connectionsSmall
 // give each of those a connection.
 // --only big,small picks loads by the beginning of their names. --warm-up is the most seconds for one load on one side,

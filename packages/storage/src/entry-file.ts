@@ -1,6 +1,6 @@
 // A file of fixed-size entries, appended to or truncated at its end: the base of the three indexes. New entries are
 // buffered and written a few dozen at a time. The file may lag behind until the log is flushed, because recovery
-// rebuilds it. Indexes are not kept in memory: a search reads the file, and may keep the last block that it has read.
+// rebuilds it. Indexes are not kept in memory: a search reads the file, and may keep the last block.
 
 import { assert } from '@actorlog/assert'
 import type { File, Files } from '@actorlog/io-interfaces'
