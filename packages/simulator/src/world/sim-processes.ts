@@ -136,8 +136,7 @@ export class SimProcesses implements Processes {
   /** It is down, and all of its threads are gone. */
   #isOver(broker: number): boolean {
     const { system, threads } = this.#parts
-    const isThere = threads.of(broker).some((thread) => system.nodes.includes(thread))
-    return this.state(broker) === 'down' && !isThere
+    return this.state(broker) === 'down' && threads.running(broker, system).length === 0
   }
 
   #end(broker: number, end: Promise<void>): void {

@@ -28,6 +28,10 @@ export class SimThreads {
     return Array.from({ length }, (_, at) => `broker-${broker}${at === 0 ? '' : `.${at}`}`)
   }
 
+  running(broker: number, { nodes }: { readonly nodes: readonly string[] }): string[] {
+    return this.of(broker).filter((thread) => nodes.includes(thread))
+  }
+
   grouped(host: Host): Host {
     if (!this.areSeveral) return host
     return groupedHost(host, { threadsOf: (node) => this.of(brokerOf(node)) })

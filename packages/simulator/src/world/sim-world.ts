@@ -112,7 +112,9 @@ export class SimWorld implements World, WorldParts {
     const nowUs = () => kernel.nowUs
     const broken = (finding: Finding) => world?.broken(finding)
     const heldBytes = (broker: number) =>
-      threads.of(broker).reduce((sum, thread) => sum + kernel.system.inspect(thread).heldBytes, 0)
+      threads
+        .running(broker, kernel.system)
+        .reduce((sum, thread) => sum + kernel.system.inspect(thread).heldBytes, 0)
     const witness = new Witness({
       ...{ plan, invariants, disks, heldBytes, nowUs, broken },
       committed: (image) => world?.cluster.committed(image),
@@ -163,9 +165,12 @@ export class SimWorld implements World, WorldParts {
     this.scheduling = scheduling(this.system, this.threads)
     this.system.watch((event) => {
       if (event.type !== 'nodeStopped' || this.#isOver) return
+      const broker = brokerOf(event.node)
+      // The cluster ends its other threads, by promises.
+      if (this.threads.running(broker, this.system).length > 0) return this.system.interrupt()
       this.network.leave(nodeOfThread(event.node))
-      this.disks.leave(brokerOf(event.node))
-      this.witness.brokerGone(brokerOf(event.node))
+      this.disks.leave(broker)
+      this.witness.brokerGone(broker)
     })
   }
 
