@@ -9,6 +9,8 @@ import { haveDisksCorrupted, mayBeMisplaced } from './excuses.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'
 import { byKey } from './timeline.ts'
 
+const END_TXN = 26
+
 /** The transactions of one workload, and what was read of them. */
 export interface TransactionFacts {
   readonly inits: readonly InitOperation[]
@@ -41,6 +43,7 @@ export function judgeTransactions(
     }
     const inits = operations.filter((one) => one.f === 'init')
     const transactions = operations.filter((one) => one.f === 'transaction')
+    if (transactions.some((one) => mayBeEndedByCopy(evidence, one))) continue
     const final = reads.find(({ isFinal }) => isFinal)
     for (const [sentence, ...shown] of judge({ inits, transactions, reads, final, seen })) {
       const indexes = shown.map(({ index }) => index)
@@ -65,6 +68,21 @@ export function isCommitted(
 
 export function nameOf({ ordinal, transactionalId }: TransactionOperation): string {
   return `transaction ${ordinal} of ${transactionalId}`
+}
+
+/** In the old protocol, a late copy of an earlier EndTxn ends the open transaction, as in Apache Kafka (KIP-890). */
+function mayBeEndedByCopy({ repeatedRequests }: Evidence, one: TransactionOperation): boolean {
+  const openUntilUs = one.commitAtUs ?? one.endedAtUs ?? Number.POSITIVE_INFINITY
+  return (
+    one.isOldProtocol &&
+    repeatedRequests.some(
+      ({ from, apiKey, atUs }) =>
+        apiKey === END_TXN &&
+        from === `client-${one.client}` &&
+        one.calledAtUs < atUs &&
+        atUs < openUntilUs,
+    )
+  )
 }
 
 /** A transaction spans its topic and both internal ones: a loss in any of them may tear it. */

@@ -11,7 +11,11 @@ const all = [abortedRead, tornTransaction, offsetsWithOutput, zombieCommit, hang
 const placed = (...texts: string[]) => texts.map((value) => ({ partition: 0, value }))
 
 /** A committed and an aborted transaction, a takeover, and the final read; `changes` are by index. */
-function findings(changes: Record<number, object>, excused: object[] = []): string[] {
+function findings(
+  changes: Record<number, object>,
+  excused: object[] = [],
+  repeatedRequests: object[] = [],
+): string[] {
   const operations = [
     { f: 'init' },
     { f: 'transaction', init: 0, values: placed('a', 'b'), mark: 'first', commitAtUs: 11 },
@@ -34,6 +38,7 @@ function findings(changes: Record<number, object>, excused: object[] = []): stri
     plan,
     operations,
     excused,
+    repeatedRequests,
     faultSpans: [],
     unsettled: [],
   } as unknown as Evidence
@@ -54,6 +59,18 @@ t.test('each breach has its checker', async (t) => {
   t.same(findings({ 4: { marks: { id: '' } } }), ['C22'])
   t.same(findings({ 1: { commitAtUs: 36 } }), ['C23'])
   t.same(findings({ 4: { outcome: 'fail', error: 'open' } }), ['C25'])
+})
+
+t.test('a copy of an EndTxn excuses only an open transaction of the old protocol', async (t) => {
+  const read = (isOldProtocol: boolean, atUs: number) =>
+    findings(
+      { 2: { client: 7, isOldProtocol }, 4: { values: ['a', 'b', 'c'] } },
+      [],
+      [{ from: 'client-7', apiKey: 26, atUs }],
+    )
+  t.same(read(true, 22), [])
+  for (const found of [read(false, 22), read(true, 18), read(true, 27)])
+    t.same(found, ['C14', 'C22'])
 })
 
 t.test('only a loss in one of its own topics excuses a transaction', async (t) => {
