@@ -150,7 +150,7 @@ function arrayReader(read: Read): Read {
   const count = js`${code.constant(blockCount)}(wire)`
   return code.compile(js`return (wire, form) => {
     const { walk } = wire;
-    const list = [];
+    const list = ${code.empty(Array)};
     for (let left = ${count}; left > 0; left = ${count}) {
       const cost = walk.enterParts();
       for (; left > 0; left--) {

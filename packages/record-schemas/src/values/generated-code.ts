@@ -42,6 +42,11 @@ export class GeneratedFunction {
     return this.#names.getOrInsertComputed(value, () => new Code(`c${this.#names.size}`))
   }
 
+  /** The source is compiled in Node's main context. Under Jest, a literal would not be of the caller's classes. */
+  empty(kind: ArrayConstructor | ObjectConstructor): Code {
+    return js`new ${this.constant(kind)}()`
+  }
+
   /** A statement that gives `this` an own field, whatever its name is. */
   setField(name: string, value: Code): Code {
     if (name !== '__proto__') return js`this[${name}] = ${value};`

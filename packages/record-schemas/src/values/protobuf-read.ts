@@ -177,16 +177,16 @@ class MessageSource {
     const values = code.constant(reader)
     if (reader.scalar === undefined) {
       const part = js`${values}.stored(wire, tag, form)`
-      if (field.isRepeated) return js`(${place} ??= []).push(${part});`
+      if (field.isRepeated) return js`(${place} ??= ${code.empty(Array)}).push(${part});`
       return js`${place} = ${values}.merged(${place}, ${part});`
     }
     const scalar = code.constant(reader.scalar)
     const check = js`if ((tag & 7) !== ${reader.wireType}) ${code.constant(refuseWireType)}(walk);`
     if (!field.isRepeated) return js`${check} ${place} = ${scalar}(wire, form);`
-    const one = js`${check} (${place} ??= []).push(${scalar}(wire, form));`
+    const one = js`${check} (${place} ??= ${code.empty(Array)}).push(${scalar}(wire, form));`
     if (reader.wireType === WIRE.sized) return one
     return js`if ((tag & 7) === ${WIRE.sized}) {
-      const packed = wire.part(wire.varint()), items = ${place} ??= [];
+      const packed = wire.part(wire.varint()), items = ${place} ??= ${code.empty(Array)};
       while (packed.left > 0) items.push(${scalar}(packed, form));
     } else { ${one} }`
   }
@@ -198,8 +198,8 @@ class MessageSource {
     const valuesOf = ({ type }: Field): Code => code.constant(this.#readerOf(type))
     const part = js`${valuesOf(field)}.stored(wire, tag, form)`
     if (map === undefined)
-      return js`${code.constant(addMessage)}(${place} ??= [], ${valuesOf(field)}, ${part}, form);`
-    return js`${code.constant(addEntry)}(${place} ??= {}, ${valuesOf(map.key)}, ${valuesOf(map.value)}, ${part}, form);`
+      return js`${code.constant(addMessage)}(${place} ??= ${code.empty(Array)}, ${valuesOf(field)}, ${part}, form);`
+    return js`${code.constant(addEntry)}(${place} ??= ${code.empty(Object)}, ${valuesOf(map.key)}, ${valuesOf(map.value)}, ${part}, form);`
   }
 
   #secondPass(field: Field): Code {
@@ -216,10 +216,10 @@ class MessageSource {
 
   #repeatedValue(field: Field): Code {
     const [code, found] = [this.#code, this.#found(field)]
-    if (mapOf(field) !== undefined) return js`${found} ?? {}`
-    if (isMessage(field.type)) return js`${found} ?? []`
+    if (mapOf(field) !== undefined) return js`${found} ?? ${code.empty(Object)}`
+    if (isMessage(field.type)) return js`${found} ?? ${code.empty(Array)}`
     const values = code.constant(this.#readerOf(field.type))
-    return js`${code.constant(scalarList)}(${found} ?? [], ${values}, walk, form)`
+    return js`${code.constant(scalarList)}(${found} ?? ${code.empty(Array)}, ${values}, walk, form)`
   }
 
   #readerOf(type: ValueType): ValueReader {
