@@ -193,7 +193,11 @@ const RULES: Readonly<Record<string, Rule>> = {
       ({ tasks, openWork }) => openWork === 'fullStash' || tasks.some(({ ms }) => ms > SHORT_MS),
     )
     // The programs catch no refusal of a full stash, and the first such error is worth a warning.
-    if (!mayWaitLong) yield* virtual?.warnings.filter((text) => !/has no room for/.test(text)) ?? []
+    // A failure just before the close may have begun a hook that hangs.
+    const mayHang = history.plan.roles.some(({ hook }) => hook === 'hang')
+    const isPlanned = (text: string): boolean =>
+      /has no room for/.test(text) || (mayHang && /has not waited for \d+ of the hooks/.test(text))
+    if (!mayWaitLong) yield* virtual?.warnings.filter((text) => !isPlanned(text)) ?? []
   },
 }
 
