@@ -2,7 +2,7 @@
 import t from 'tap'
 import { BEGUN, starter } from '../fixtures/fates.ts'
 import { desk } from '../fixtures/later.ts'
-import { System } from '../index.ts'
+import { actor, System } from '../index.ts'
 
 t.test('each spawn has its own settings, also after the death of its thread', async (t) => {
   await using system = await System.start({ workers: 1 })
@@ -26,14 +26,19 @@ t.test('a lone order leaves at once, and the next before its actor can be looked
   const input = new Int32Array(new SharedArrayBuffer(4))
   // This thread stays blocked, so an order that is still here never arrives.
   const startsAfter = (count: number) => {
-    Atomics.wait(input, BEGUN, count, 60_000)
+    Atomics.wait(input, BEGUN, count, 20_000)
     return Atomics.load(input, BEGUN)
   }
+  const gate = Promise.withResolvers<void>()
+  const slow = system.spawn(actor('slow', { state: () => gate.promise, on: {} }), 'a', {
+    worker: 0,
+  })
   await system.spawn(starter, 'loaded', { input })
   const spawns = [system.spawn(starter, 'first', { input })]
   t.equal(startsAfter(1), 2)
   spawns.push(system.spawn(starter, 'second', { input }))
   system.lookup(starter, 'second')
   t.equal(startsAfter(2), 3)
-  await Promise.all(spawns)
+  gate.resolve()
+  await Promise.all([slow, ...spawns])
 })

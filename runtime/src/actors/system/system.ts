@@ -169,8 +169,8 @@ export class System implements AsyncDisposable {
   #reader: SystemReader | undefined
   readonly #stopOrder: SystemParts['stopOrder']
   #serial = 0
-  /** How many spawns wait for their actors' starts. */
-  #spawning = 0
+  #spawnsInTick = 0
+  #mayHaveUnsentOrders = false
   #hasSpawnedInline = false
   #pools: Pools | undefined
   #closing: { readonly done: Promise<void>; readonly closing: Closing } | undefined
@@ -596,10 +596,8 @@ export class System implements AsyncDisposable {
           target.worker === MAIN ? undefined : definition && this.#rules.signatureOf(definition),
       }),
     )
-    // The orders of a loop of spawns share a batch, but a lone one must not wait for what its caller does next.
-    if (this.#spawning++ % SPAWNS_PER_FLUSH === 0) endpoint.peers.flush()
+    this.#sendOrdersSoon()
     const failure = isPool ? (await Promise.all(starts)).find(Boolean) : await starts[0]
-    this.#spawning--
     const ref = endpoint.refs.refOf(address)
     if (failure === undefined) return ref
     directory.remove(address)
@@ -610,6 +608,21 @@ export class System implements AsyncDisposable {
     this.#rules.notExported(definition)
     const onMain = { ...placement, workers: workers.map(() => MAIN) }
     return this.#spawn(blueprint, onMain, unpack(input, endpoint.refs))
+  }
+
+  /** The orders of a loop of spawns share a batch, but a lone one must not wait for what its caller does next. */
+  #sendOrdersSoon(): void {
+    if (this.#spawnsInTick === 0)
+      nextTick(() => {
+        this.#spawnsInTick = 0
+      })
+    this.#mayHaveUnsentOrders = true
+    if (this.#spawnsInTick++ % SPAWNS_PER_FLUSH === 0) this.#sendOrders()
+  }
+
+  #sendOrders(): void {
+    this.#mayHaveUnsentOrders = false
+    this.#endpoint.peers.flush()
   }
 
   /** Resolves with the failure, if there is one. */
@@ -633,7 +646,7 @@ export class System implements AsyncDisposable {
   #find(name: string, id: string): Ref | undefined {
     if (this.#endpoint.isClosed) return undefined
     // An actor's thread must have its order before another thread has its ref.
-    if (this.#spawning > 0) this.#endpoint.peers.flush()
+    if (this.#mayHaveUnsentOrders) this.#sendOrders()
     const address = this.#directory.find(name, id)
     return address && this.#endpoint.refs.refOf(address)
   }
