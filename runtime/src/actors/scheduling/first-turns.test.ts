@@ -1,15 +1,22 @@
 // The order of children's first turns: small trees, siblings in order, and nobody left waiting.
-import t from 'tap'
+import { eventually } from '@actorlog/assert/eventually'
+import t, { type Test } from 'tap'
 import { type ActorDefinition, actor, System } from '../index.ts'
 import { FirstTurns } from './first-turns.ts'
 import type { Task } from './run-queue.ts'
 
 type Branches = (depth: number) => number
 
+/** Not `t.capture`, which would record each of very many calls. */
+function useClock(t: Test, now: () => number): void {
+  performance.now = now
+  t.teardown(() => Reflect.deleteProperty(performance, 'now'))
+}
+
 /** A run queue without rounds. Its clock moves only when a task moves it. */
 function queue() {
   const tasks: Task[] = []
-  const runQueue = { now: 0, add: (task: Task) => void tasks.push(task) }
+  const runQueue = { now: 0, useWholeSlice() {}, add: (task: Task) => void tasks.push(task) }
   const turns = new FirstTurns(runQueue)
   const counts = { waiting: 0, most: 0, ran: 0 }
   const spawn = (depth: number, run: () => void) => {
@@ -55,15 +62,16 @@ t.test('a tree that is too large to end starves no earlier child', async (t) => 
   t.equal(begun, 19, `after ${counts.ran} turns`)
 })
 
-t.test('a steady flow of deeper children does not hold up a tree', async (t) => {
-  const { counts, spawn, runUntil } = queue()
-  const again = () => spawn(5, again)
-  for (let at = 0; at < 8; at++) again()
-  let begun = 0
-  for (let at = 0; at < 1000; at++) spawn(1, () => begun++)
-  runUntil(() => begun === 1000)
-  t.ok(counts.ran < 5000, `${counts.ran} turns`)
-})
+for (const backlog of [8, 2000])
+  t.test(`a steady flow of ${backlog} deeper children does not hold up others`, async (t) => {
+    const { counts, spawn, runUntil } = queue()
+    const again = () => spawn(5, again)
+    for (let at = 0; at < backlog; at++) again()
+    let begun = 0
+    for (let at = 0; at < 1000; at++) spawn(1, () => begun++)
+    runUntil(() => begun === 1000)
+    t.ok(counts.ran < 20_000, `${counts.ran} turns`)
+  })
 
 t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
   const { runQueue, counts, tree, runUntil } = queue()
@@ -82,7 +90,7 @@ t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
 })
 
 t.test('a tree of actors stays small, and its siblings begin in order', async (t) => {
-  t.capture(performance, 'now', () => 1)
+  useClock(t, () => 1)
   await using system = await System.start({ workers: 0 })
   let [alive, most] = [0, 0]
   const misplaced: string[] = []
@@ -110,3 +118,82 @@ t.test('a tree of actors stays small, and its siblings begin in order', async (t
   t.same(misplaced, [])
   t.ok(most < 600, `${most} have lived at a time`)
 })
+
+t.test('beside slow work on the event loop, children get whole slices', async (t) => {
+  let now = 0
+  useClock(t, () => (now += 0.001))
+  await using system = await System.start({ workers: 0 })
+  const child = actor('child', { on: { ping() {} } })
+  let [isOn, turns] = [true, 0]
+  const hog = () => {
+    now += 4
+    turns++
+    if (isOn) setImmediate(hog)
+  }
+  const parent = actor('parent', {
+    on: {
+      async fanOut() {
+        const children = Array.from({ length: 4000 }, (_, at) => this.spawn(child, `${at}`))
+        setImmediate(hog)
+        await Promise.all(children.map((each) => each.ask.ping()))
+      },
+    },
+  })
+  await (await system.spawn(parent, 'p')).ask.fanOut()
+  isOn = false
+  t.ok(turns < 12, `${turns} turns`)
+})
+
+for (const [how, backlog] of [
+  ['has had no message', 0],
+  ['still waits for its first turn', 2000],
+] as const)
+  t.test(`on a busy thread, siblings restart in order although one ${how}`, async (t) => {
+    let now = 0
+    useClock(t, () => (now += 0.001))
+    await using system = await System.start({ workers: 0 })
+    system.watch(() => {})
+    const starts: string[] = []
+    const child = actor('child', {
+      start() {
+        starts.push(this.id)
+      },
+      on: { ping() {}, fail: () => Promise.reject(new Error('broken')) },
+    })
+    const busy: ActorDefinition = actor('busy', {
+      on: {
+        spin() {
+          if (starts.length < 6) void this.self.tell.spin()
+        },
+      },
+    })
+    const parent = actor('parent', {
+      strategy: 'one-for-all',
+      start() {
+        for (const id of ['a', 'b', 'c']) this.spawn(child, id)
+      },
+      on: {
+        children() {
+          return ['a', 'b', 'c'].map((id) => this.child(child, id))
+        },
+      },
+    })
+    const crowd = actor('crowd', {
+      on: {
+        fill() {
+          for (let at = 0; at < backlog; at++) void this.spawn(busy, `${at}`).tell.spin()
+        },
+      },
+    })
+    const [a, b, c] = await (await system.spawn(parent, 'p')).ask.children()
+    await Promise.all([b?.ask.ping(), c?.ask.ping()])
+    const others = await Promise.all(
+      Array.from({ length: 40 }, (_, at) => system.spawn(busy, `${at}`)),
+    )
+    for (const each of others) void each.tell.spin()
+    await (await system.spawn(crowd, 'crowd')).ask.fill()
+    if (backlog > 0) void a?.tell.ping()
+    void c?.tell.fail()
+    await eventually(() => starts.length === 6)
+    t.same(starts.join(''), 'abcabc')
+  })

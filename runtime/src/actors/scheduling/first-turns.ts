@@ -9,8 +9,14 @@ import type { RunQueue, Task } from './run-queue.ts'
 const BATCH = 4
 /** Beside slow actors a batch is larger, since each batch waits for a turn of all of them. */
 const BATCH_PER_OTHER_MS = 32
+/** A wait up to this long, unless it recurs, is a garbage collection. */
+const PAUSE_MS = 5
+/** A depth's batch is at least this part of the children that wait below it. They may be those of another tree. */
+const SHARE_OF_DEEPER = 1 / 16
 /** Below a tree that grows without end, the deeper children are never done. */
 const PASSED_OVER_MAX = 4096
+
+type Queue = Pick<RunQueue, 'add' | 'now' | 'useWholeSlice'>
 
 /** The waiting children of one depth. */
 interface Level {
@@ -22,12 +28,12 @@ interface Level {
 
 /** A task that is in the run queue for as long as a child waits here. Each child is here at most once. */
 export class FirstTurns implements Task {
-  readonly #runQueue: Pick<RunQueue, 'add' | 'now'>
+  readonly #runQueue: Queue
   /** The deepest first. None is empty. */
   #levels: Level[] = []
   #pass = 0
   #passedAt: Millis = 0
-  /** How long the last two passes have waited for other tasks. A single long wait is a pause of the whole thread. */
+  /** How long the last two passes have waited for other tasks. */
   #waitMs: Millis = 0
   #earlierWaitMs: Millis = 0
   readonly #measureWait: Task = {
@@ -37,7 +43,7 @@ export class FirstTurns implements Task {
     },
   }
 
-  constructor(runQueue: Pick<RunQueue, 'add' | 'now'>) {
+  constructor(runQueue: Queue) {
     this.#runQueue = runQueue
   }
 
@@ -53,17 +59,21 @@ export class FirstTurns implements Task {
   /** A depth gets a batch once all children that waited below it at its last batch have had theirs. */
   run(): void {
     const runQueue = this.#runQueue
-    const otherMs = Math.min(this.#waitMs, this.#earlierWaitMs)
+    const otherMs =
+      this.#waitMs > PAUSE_MS ? this.#waitMs : Math.min(this.#waitMs, this.#earlierWaitMs)
     const batch = BATCH + Math.floor(otherMs * BATCH_PER_OTHER_MS)
     const pass = ++this.#pass
     this.#passedAt = runQueue.now
+    runQueue.useWholeSlice()
     runQueue.add(this.#measureWait)
+    let countBelow = 0
     let eldestBelow = Number.POSITIVE_INFINITY
     for (const level of this.#levels) {
       if (eldestBelow > level.servedIn || pass - level.servedIn > PASSED_OVER_MAX) {
         level.servedIn = pass
-        this.#admit(level, batch)
+        this.#admit(level, Math.max(batch, Math.floor(countBelow * SHARE_OF_DEEPER)))
       }
+      countBelow += level.waiting.count
       eldestBelow = Math.min(eldestBelow, level.waiting.first?.since ?? eldestBelow)
     }
     this.#levels = this.#levels.filter(({ waiting }) => waiting.count > 0)

@@ -96,6 +96,11 @@ export class RunQueue {
     this.#sliceEndsAt = this.#roundsEndAt = Number.NEGATIVE_INFINITY
   }
 
+  /** For work that was waiting when the slice began, but takes several rounds. */
+  useWholeSlice(): void {
+    this.#roundsEndAt = this.#sliceEndsAt
+  }
+
   /** The next round runs all its tasks before the event loop gets a turn, however long they take. */
   keepRoundWhole(): void {
     this.#isRoundWhole = true
@@ -106,7 +111,7 @@ export class RunQueue {
     if (!this.#isAwake) this.#wake()
   }
 
-  /** For a child that has handled no message yet. */
+  /** For the first instance of a child, until it has handled a message. */
   addFirstTurn(child: Task & { readonly depth: number }): void {
     if (this.#tasks.count < FEW_TASKS && this.#firstTurns.isEmpty) this.add(child)
     else this.#firstTurns.add(child, child.depth)
