@@ -80,9 +80,16 @@ async function truncation(folder) {
   await cluster.cut(1, 2)
   await cluster.cut(1, 3)
   await cluster.restart(2)
+  // Until the election, broker 1 would take the records.
+  await eventually(async () => {
+    await using asker = await Client.connect(second)
+    const [topic] = await asker.admin.describeTopics([TOPIC])
+    return topic.partitions[0].leader === 2
+  })
   await write(second)
   await cluster.heal()
-  const isReplaced = (now) => now.length >= before.bytes.length && !now.equals(before.bytes)
+  const isReplaced = (now) =>
+    now.length >= before.bytes.length && !now.subarray(0, before.bytes.length).equals(before.bytes)
   await eventually(() => isReplaced(segmentIn(join(folder, 'broker-1'))))
   const { isRight, isWhole } = await rest()
   const isSameFile = statSync(path).ino === before.inode
