@@ -9,8 +9,6 @@ import type { RunQueue, Task } from './run-queue.ts'
 const BATCH = 4
 /** Beside slow actors a batch is larger, since each batch waits for a turn of all of them. */
 const BATCH_PER_OTHER_MS = 32
-/** A wait up to this long, unless it recurs, is a garbage collection. */
-const PAUSE_MS = 5
 /** A depth's batch is at least this part of the children that wait below it. They may be those of another tree. */
 const SHARE_OF_DEEPER = 1 / 16
 /** Below a tree that grows without end, the deeper children are never done. */
@@ -33,13 +31,16 @@ export class FirstTurns implements Task {
   #levels: Level[] = []
   #pass = 0
   #passedAt: Millis = 0
-  /** How long the last two passes have waited for other tasks. */
-  #waitMs: Millis = 0
-  #earlierWaitMs: Millis = 0
+  #batchBeganAt: Millis = 0
+  #batchMs: Millis = 0
+  /** How long the last four passes have waited for other tasks, beyond the time of the batch before. */
+  readonly #waitsMs: Millis[] = [0, 0, 0, 0]
   readonly #measureWait: Task = {
     run: () => {
-      this.#earlierWaitMs = this.#waitMs
-      this.#waitMs = this.#runQueue.now - this.#passedAt
+      this.#batchBeganAt = this.#runQueue.now
+      // What a batch leaves to do, such as its stops, must not make the next one larger.
+      const waitMs = this.#batchBeganAt - this.#passedAt - this.#batchMs
+      this.#waitsMs[this.#pass % this.#waitsMs.length] = waitMs
     },
   }
 
@@ -59,11 +60,12 @@ export class FirstTurns implements Task {
   /** A depth gets a batch once all children that waited below it at its last batch have had theirs. */
   run(): void {
     const runQueue = this.#runQueue
-    const otherMs =
-      this.#waitMs > PAUSE_MS ? this.#waitMs : Math.min(this.#waitMs, this.#earlierWaitMs)
+    // A single long wait is a pause of the whole thread.
+    const otherMs = secondLargestOf(this.#waitsMs)
     const batch = BATCH + Math.floor(otherMs * BATCH_PER_OTHER_MS)
     const pass = ++this.#pass
     this.#passedAt = runQueue.now
+    this.#batchMs = runQueue.now - this.#batchBeganAt
     runQueue.useWholeSlice()
     runQueue.add(this.#measureWait)
     let countBelow = 0
@@ -95,4 +97,13 @@ export class FirstTurns implements Task {
     levels.splice(levels.findLastIndex((level) => level.depth > depth) + 1, 0, added)
     return added
   }
+}
+
+function secondLargestOf(values: readonly number[]): number {
+  let [largest, second] = [0, 0]
+  for (const value of values) {
+    second = Math.max(second, Math.min(largest, value))
+    largest = Math.max(largest, value)
+  }
+  return second
 }
