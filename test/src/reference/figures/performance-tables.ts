@@ -77,6 +77,12 @@ const NEW_POOL_LOADS: Labels = {
   'bytes-1MiB': 'Then 300 jobs of 1 MiB',
 }
 
+const SAVINA_PLACED: Labels = {
+  'ping-pong': 'Ping-pong',
+  'thread-ring': 'A ring of 100 actors',
+  asks: 'Awaited asks',
+}
+
 const SAVINA_LOADS: Labels = {
   'ping-pong': 'Ping-pong',
   'thread-ring': 'A ring of 100 actors',
@@ -228,13 +234,24 @@ function savina(run: StoredRun): string {
     ])
     return table([threads, 'actorlog', 'Against Erlang', 'Against nact'], rows)
   })
+  const placed = table(
+    ['Two threads, with `near`', 'actorlog', 'Against spread actors', 'Against Erlang'],
+    rowsOf(SAVINA_PLACED, (load) => [
+      run.figure(`${load} placed`),
+      ...['actorlog', 'erlang'].map((other) => run.ratioWithRange(`${load} placed / ${other}`)),
+    ]),
+  )
+  const peaks = Object.keys(SAVINA_THREADS).map((side) => run.figure(`peak ${side}`))
   const sides = { ...SAVINA_THREADS, ...peers }
   const bytes = Object.keys(sides).map((side) => run.figure(`memory ${side}`))
   const memory = table(
     ['Memory', ...Object.values(sides)],
-    [['An idle actor with its ref', ...bytes]],
+    [
+      ['An idle actor with its ref', ...bytes],
+      ['The process at the peak of Skynet', ...peaks, '', ''],
+    ],
   )
-  return [...rates, memory].join('\n\n')
+  return [...rates, placed, memory].join('\n\n')
 }
 
 function manyActors(run: StoredRun): string {
