@@ -43,10 +43,11 @@ export function judgeTransactions(
     }
     const inits = operations.filter((one) => one.f === 'init')
     const transactions = operations.filter((one) => one.f === 'transaction')
-    if (transactions.some((one) => mayBeEndedByCopy(evidence, one))) continue
+    const excused = transactions.filter((one) => mayBeEndedByCopy(evidence, one))
     const final = reads.find(({ isFinal }) => isFinal)
     for (const [sentence, ...shown] of judge({ inits, transactions, reads, final, seen })) {
       const indexes = shown.map(({ index }) => index)
+      if (excused.some(({ index }) => indexes.includes(index))) continue
       const atUs = evidence.operations[Math.max(...indexes)]?.endedAtUs ?? evidence.endedAtUs
       findings.push({ checker, sentence, atUs, operations: indexes })
     }
