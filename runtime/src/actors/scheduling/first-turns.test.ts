@@ -19,7 +19,7 @@ function queue() {
   const runQueue = { now: 0, useWholeSlice() {}, add: (task: Task) => void tasks.push(task) }
   const turns = new FirstTurns(runQueue)
   const counts = { waiting: 0, most: 0, ran: 0 }
-  const spawn = (depth: number, run: () => void) => {
+  const spawn = (depth: number, run: () => void, isSuccessor = false) => {
     counts.most = Math.max(counts.most, ++counts.waiting)
     const child = {
       run() {
@@ -28,7 +28,7 @@ function queue() {
         run()
       },
     }
-    turns.add(child, depth)
+    turns.add(Object.assign(child, { depth, isSuccessor }))
   }
   const tree = (depth: number, last: number, branches: Branches) => {
     for (let at = 0; depth <= last && at < branches(depth); at++)
@@ -62,15 +62,19 @@ t.test('a tree that is too large to end starves no earlier child', async (t) => 
   t.equal(begun, 19, `after ${counts.ran} turns`)
 })
 
-for (const backlog of [8, 2000])
-  t.test(`a steady flow of ${backlog} deeper children does not hold up others`, async (t) => {
+for (const [backlog, depths] of [
+  [8, 1],
+  [2000, 1],
+  [40, 6],
+] as const)
+  t.test(`${backlog} short-lived children at ${depths} depths do not hold up others`, async (t) => {
     const { counts, spawn, runUntil } = queue()
-    const again = () => spawn(5, again)
-    for (let at = 0; at < backlog; at++) again()
+    const again = (depth: number) => spawn(depth, () => again(depth), true)
+    for (let at = 0; at < backlog * depths; at++) again(2 + (at % depths))
     let begun = 0
     for (let at = 0; at < 1000; at++) spawn(1, () => begun++)
     runUntil(() => begun === 1000)
-    t.ok(counts.ran < 20_000, `${counts.ran} turns`)
+    t.ok(counts.ran < 10_000, `${counts.ran} turns`)
   })
 
 t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
@@ -154,16 +158,24 @@ for (const [how, backlog] of [
     await using system = await System.start({ workers: 0 })
     system.watch(() => {})
     const starts: string[] = []
+    const turns: string[] = []
     const child = actor('child', {
       start() {
         starts.push(this.id)
       },
-      on: { ping() {}, fail: () => Promise.reject(new Error('broken')) },
+      on: {
+        spin() {
+          turns.push(this.id)
+          if (turns.length < 100) void this.self.tell.spin()
+        },
+        ping() {},
+        fail: () => Promise.reject(new Error('broken')),
+      },
     })
     const busy: ActorDefinition = actor('busy', {
       on: {
         spin() {
-          if (starts.length < 6) void this.self.tell.spin()
+          if (turns.length < 100) void this.self.tell.spin()
         },
       },
     })
@@ -196,4 +208,7 @@ for (const [how, backlog] of [
     void c?.tell.fail()
     await eventually(() => starts.length === 6)
     t.same(starts.join(''), 'abcabc')
+    for (const each of [a, b]) void each?.tell.spin()
+    await eventually(() => turns.length >= 100)
+    t.notMatch(turns.join(''), /aa|bb/, 'each is in the run queue once')
   })

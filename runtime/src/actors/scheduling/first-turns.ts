@@ -9,19 +9,37 @@ import type { RunQueue, Task } from './run-queue.ts'
 const BATCH = 4
 /** Beside slow actors a batch is larger, since each batch waits for a turn of all of them. */
 const BATCH_PER_OTHER_MS = 32
-/** A depth's batch is at least this part of the children that wait below it. They may be those of another tree. */
-const SHARE_OF_DEEPER = 1 / 16
+/** Successors may keep coming for ever. So a depth gets this many turns for each that has begun below it. */
+const TURNS_PER_SUCCESSOR = 1 / 4
 /** Below a tree that grows without end, the deeper children are never done. */
 const PASSED_OVER_MAX = 4096
 
 type Queue = Pick<RunQueue, 'add' | 'now' | 'useWholeSlice'>
 
+/** A child whose first turn is due. */
+export interface NewChild extends Task {
+  readonly depth: number
+  /** Whether it may follow a sibling that has ended, and so is no part of a tree's growth. */
+  readonly isSuccessor: boolean
+}
+
+/** A child's place among those that wait. */
+export interface HeldTurn {
+  /** Undefined once it is in the run queue, or has given up this place. */
+  child: NewChild | undefined
+  readonly since: number
+  /** As of its arrival. Later, the siblings that came with it have ended too. */
+  readonly isSuccessor: boolean
+}
+
 /** The waiting children of one depth. */
 interface Level {
   readonly depth: number
-  readonly waiting: Fifo<{ readonly child: Task; readonly since: number }>
+  readonly waiting: Fifo<HeldTurn>
   /** The pass in which it had its last batch. */
   servedIn: number
+  /** How many successors have begun below it since then. */
+  successorsBelow: number
 }
 
 /** A task that is in the run queue for as long as a child waits here. Each child is here at most once. */
@@ -52,9 +70,11 @@ export class FirstTurns implements Task {
     return this.#levels.length === 0
   }
 
-  add(child: Task, depth: number): void {
+  add(child: NewChild): HeldTurn {
     if (this.isEmpty) this.#runQueue.add(this)
-    this.#levelAt(depth).waiting.push({ child, since: this.#pass })
+    const turn = { child, since: this.#pass, isSuccessor: child.isSuccessor }
+    this.#levelAt(child.depth).waiting.push(turn)
+    return turn
   }
 
   /** A depth gets a batch once all children that waited below it at its last batch have had theirs. */
@@ -68,32 +88,44 @@ export class FirstTurns implements Task {
     this.#batchMs = runQueue.now - this.#batchBeganAt
     runQueue.useWholeSlice()
     runQueue.add(this.#measureWait)
-    let countBelow = 0
+    let successors = 0
     let eldestBelow = Number.POSITIVE_INFINITY
     for (const level of this.#levels) {
+      level.successorsBelow += successors
       if (eldestBelow > level.servedIn || pass - level.servedIn > PASSED_OVER_MAX) {
+        const share = Math.floor(level.successorsBelow * TURNS_PER_SUCCESSOR)
+        successors += this.#admit(level, Math.max(batch, share))
         level.servedIn = pass
-        this.#admit(level, Math.max(batch, Math.floor(countBelow * SHARE_OF_DEEPER)))
+        level.successorsBelow = 0
       }
-      countBelow += level.waiting.count
       eldestBelow = Math.min(eldestBelow, level.waiting.first?.since ?? eldestBelow)
     }
     this.#levels = this.#levels.filter(({ waiting }) => waiting.count > 0)
     if (!this.isEmpty) runQueue.add(this)
   }
 
-  #admit({ waiting }: Level, count: number): void {
-    for (let left = count; left > 0; left--) {
-      const next = waiting.shift()
-      if (next === undefined) return
-      this.#runQueue.add(next.child)
+  /** Returns how many of them are successors. */
+  #admit({ waiting }: Level, count: number): number {
+    let successors = 0
+    for (let left = Math.min(count, waiting.count); left > 0; left--) {
+      const turn = waiting.shift()
+      if (turn?.child === undefined) continue
+      if (turn.isSuccessor) successors++
+      this.#runQueue.add(turn.child)
+      turn.child = undefined
     }
+    return successors
   }
 
   #levelAt(depth: number): Level {
     const levels = this.#levels
     for (const level of levels) if (level.depth === depth) return level
-    const added: Level = { depth, waiting: new Fifo(), servedIn: Number.NEGATIVE_INFINITY }
+    const added: Level = {
+      depth,
+      waiting: new Fifo(),
+      servedIn: Number.NEGATIVE_INFINITY,
+      successorsBelow: 0,
+    }
     levels.splice(levels.findLastIndex((level) => level.depth > depth) + 1, 0, added)
     return added
   }

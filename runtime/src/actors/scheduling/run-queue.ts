@@ -8,7 +8,7 @@ import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { nextTick } from '../../core/ticks.ts'
 import { inEmptyContext } from './async-context.ts'
-import { FirstTurns } from './first-turns.ts'
+import { FirstTurns, type HeldTurn, type NewChild } from './first-turns.ts'
 import { Timers } from './timers.ts'
 
 /** An actor with work, a pool with jobs, or timers without a delay. */
@@ -111,10 +111,10 @@ export class RunQueue {
     if (!this.#isAwake) this.#wake()
   }
 
-  /** For the first instance of a child, until it has handled a message. */
-  addFirstTurn(child: Task & { readonly depth: number }): void {
-    if (this.#tasks.count < FEW_TASKS && this.#firstTurns.isEmpty) this.add(child)
-    else this.#firstTurns.add(child, child.depth)
+  /** For the first instance of a child, until it has handled a message. Undefined if the child need not wait. */
+  addFirstTurn(child: NewChild): HeldTurn | undefined {
+    const isBusy = this.#tasks.count >= FEW_TASKS || !this.#firstTurns.isEmpty
+    return isBusy ? this.#firstTurns.add(child) : void this.add(child)
   }
 
   /** Calls `callback` before the next handler, and outside the code that is running. */
