@@ -34,11 +34,12 @@ t.test('a lone order leaves at once, and the next before its actor can be looked
     worker: 0,
   })
   await system.spawn(starter, 'loaded', { input })
+  const inline = system.spawn(desk, 'inline', { worker: 0 })
   const spawns = [system.spawn(starter, 'first', { input })]
   t.equal(startsAfter(1), 2)
   spawns.push(system.spawn(starter, 'second', { input }))
   system.lookup(starter, 'second')
   t.equal(startsAfter(2), 3)
   gate.resolve()
-  await Promise.all([slow, ...spawns])
+  await Promise.all([slow, inline, ...spawns])
 })

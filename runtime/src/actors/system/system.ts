@@ -596,7 +596,7 @@ export class System implements AsyncDisposable {
           target.worker === MAIN ? undefined : definition && this.#rules.signatureOf(definition),
       }),
     )
-    this.#sendOrdersSoon()
+    if (workers.some((worker) => worker !== MAIN)) this.#sendOrdersSoon()
     const failure = isPool ? (await Promise.all(starts)).find(Boolean) : await starts[0]
     const ref = endpoint.refs.refOf(address)
     if (failure === undefined) return ref
