@@ -71,6 +71,8 @@ t.test('a copy of an EndTxn excuses only an open transaction of the old protocol
   t.same(read(true, 22), [])
   for (const found of [read(false, 22), read(true, 18), read(true, 27)])
     t.same(found, ['C14', 'C22'])
+  const torn = { 2: { client: 7, isOldProtocol: true }, 4: { values: ['a'] } }
+  t.same(findings(torn, [], [{ from: 'client-7', apiKey: 26, atUs: 22 }]), ['C16'], 'no other one')
 })
 
 t.test('only a loss in one of its own topics excuses a transaction', async (t) => {

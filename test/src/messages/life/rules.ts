@@ -194,7 +194,10 @@ const RULES: Readonly<Record<string, Rule>> = {
     )
     // The programs catch no refusal of a full stash, and the first such error is worth a warning.
     // A failure just before the close may have begun a hook that hangs.
-    const mayHang = history.plan.roles.some(({ hook }) => hook === 'hang')
+    const mayHang = history.plan.roles.some(
+      ({ id, hook }) =>
+        hook === 'hang' && history.events('actorFailed').some((event) => event.id === id),
+    )
     const isPlanned = (text: string): boolean =>
       /has no room for/.test(text) || (mayHang && /has not waited for \d+ of the hooks/.test(text))
     if (!mayWaitLong) yield* virtual?.warnings.filter((text) => !isPlanned(text)) ?? []
