@@ -9,9 +9,8 @@ import { setTimeout as pause } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
 import { InstalledPackage } from './installed-package.ts'
-import { atExit, cpuSeconds, residentMib } from './processes.ts'
+import { atExit, cpuSeconds, MB_PER_MIB, residentMib } from './processes.ts'
 
-const MB_PER_MIB = 1.048576
 const IDLE_SECONDS = 10
 const RESET = `import { Cluster } from 'actorlog'
   const cluster = await Cluster.start()

@@ -3,6 +3,8 @@ import type { ChildProcess } from 'node:child_process'
 import { readdirSync, readFileSync } from 'node:fs'
 import process, { kill } from 'node:process'
 
+export const MB_PER_MIB = 1.048576
+
 const MEBIBYTE = 1024 * 1024
 /** Linux's USER_HZ. */
 const TICKS_PER_SECOND = 100

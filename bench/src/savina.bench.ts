@@ -8,6 +8,7 @@
 // `--beside` adds the library of another built checkout, on one thread and on two. `--peers=` leaves out both peers.
 import { parseArgs } from 'node:util'
 import { bench, type Figure } from './bench.ts'
+import { MB_PER_MIB } from './processes.ts'
 import { BRANCHES, type Measured } from './savina/loads.ts'
 import {
   erlang,
@@ -62,7 +63,7 @@ const LOADS: Readonly<Record<string, Load>> = {
 const PEERS: Readonly<Record<string, () => Peer | undefined>> = { erlang, nact }
 const COMPARED = {
   actorlog: ['erlang', 'nact', 'beside'],
-  placed: ['erlang', 'nact', 'actorlog', 'beside'],
+  placed: ['erlang', 'nact', 'actorlog'],
   'one thread': ['erlang', 'nact', 'beside, one thread'],
 }
 
@@ -123,7 +124,7 @@ for (const [name, load] of loads)
     if (name === 'spawning')
       figures[`memory ${label}`] = { unit: 'bytes', round: () => Number(last['bytes']) }
     if (name === 'skynet' && !Object.hasOwn(PEERS, label))
-      figures[`peak ${label}`] = { unit: 'MB', round: () => Number(last['peakMib']) }
+      figures[`peak ${label}`] = { unit: 'MB', round: () => Number(last['peakMib']) * MB_PER_MIB }
   }
 
 const ratios: Record<string, [string, string]> = {}

@@ -10,12 +10,11 @@ import { bench, type Figure, type Gate, type Reading } from './bench.ts'
 import { type ImportCost, InstalledPackage } from './installed-package.ts'
 import { BIG, compressed, LoadedCluster, SMALL } from './loaded-cluster.ts'
 import { LoadedTopic } from './loads.ts'
-import { peakResidentMib, privateMib } from './processes.ts'
+import { MB_PER_MIB, peakResidentMib, privateMib } from './processes.ts'
 import { StartedCluster } from './started-cluster.ts'
 
 const LOG_BYTES = 2 ** 30
 const REPLICAS = 3
-const MB_PER_MIB = 1.048576
 /** A start leaves garbage, and its threads store their compiled code after 2 s: then a cluster counts as idle. */
 const IDLE_MS = 2_500
 const CONSOLE_POLL_MS = 1_000
