@@ -76,7 +76,7 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/src/actors/life/(cell|handler-context|handling|host|instance|kept|last-messages|lifecycle|second-state)',
     'runtime/src/actors/life/(intercepted-handlers|message-timer|starting|stopping|supervision|user-code)',
     'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module))',
-    'runtime/src/actors/scheduling/(first-turns|run-queue|timers)',
+    'runtime/src/actors/scheduling/(child-turns|first-turns|run-queue|timers|tree-turns)',
     'runtime/src/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
     'runtime/src/actors/delivery/pools/(job-timeout|pool-intake)',
     'runtime/src/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',

@@ -42,13 +42,6 @@ export function rootOf(key: string): string {
   return key.split('\n', 2).join('\n')
 }
 
-/** How many ancestors the actor has, on any thread. */
-export function depthOf(key: string): number {
-  let depth = -1
-  for (let at = key.indexOf('\n'); at >= 0; at = key.indexOf('\n', at + 1)) depth++
-  return depth
-}
-
 export function isByKey(key: string): boolean {
   return key.startsWith(BY_KEY) && key.lastIndexOf('\n') === BY_KEY.length
 }

@@ -1,7 +1,8 @@
 // The order of children's first turns: small trees, siblings in order, and nobody left waiting.
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
-import { type ActorDefinition, actor, System } from '../index.ts'
+import { type ActorDefinition, actor, type Ref, System } from '../index.ts'
+import { ChildTurns } from './child-turns.ts'
 import { FirstTurns } from './first-turns.ts'
 import type { Task } from './run-queue.ts'
 
@@ -17,27 +18,37 @@ function useClock(t: Test, now: () => number): void {
 function queue() {
   const tasks: Task[] = []
   const runQueue = { now: 0, useWholeSlice() {}, add: (task: Task) => void tasks.push(task) }
-  const turns = new FirstTurns(runQueue)
+  const all = new FirstTurns(runQueue)
   const counts = { waiting: 0, most: 0, ran: 0 }
-  const spawn = (depth: number, run: () => void, isSuccessor = false) => {
+  const top = () => new ChildTurns(all, undefined)
+  const spawn = (parent: ChildTurns, run: (own: ChildTurns) => void) => {
     counts.most = Math.max(counts.most, ++counts.waiting)
     const child = {
       run() {
         counts.waiting--
         counts.ran++
-        run()
+        run(new ChildTurns(all, parent))
       },
     }
-    turns.add(Object.assign(child, { depth, isSuccessor }))
+    parent.add(child, 1)
   }
-  const tree = (depth: number, last: number, branches: Branches) => {
+  const tree = (
+    parent: ChildTurns,
+    last: number,
+    branches: Branches,
+    depth = 1,
+    ran = () => {},
+  ) => {
     for (let at = 0; depth <= last && at < branches(depth); at++)
-      spawn(depth, () => tree(depth + 1, last, branches))
+      spawn(parent, (own) => {
+        ran()
+        tree(own, last, branches, depth + 1, ran)
+      })
   }
   const runUntil = (isDone = () => false) => {
     while (!isDone() && counts.ran < 500_000 && tasks.length > 0) tasks.shift()?.run()
   }
-  return { runQueue, turns, counts, spawn, tree, runUntil }
+  return { runQueue, counts, top, spawn, tree, runUntil }
 }
 
 for (const [shape, last, branches, total] of [
@@ -46,39 +57,64 @@ for (const [shape, last, branches, total] of [
   ['one and ten branches in turn', 8, (depth: number) => (depth % 2 === 0 ? 10 : 1), 12_221],
 ] as const)
   t.test(`few children of a tree with ${shape} wait at a time`, async (t) => {
-    const { turns, counts, tree, runUntil } = queue()
-    tree(1, last, branches)
+    const { counts, top, tree, runUntil } = queue()
+    tree(top(), last, branches)
     runUntil()
-    t.same([counts.ran, turns.isEmpty], [total, true])
-    t.ok(counts.most < 300, `${counts.most} have waited`)
+    t.equal(counts.ran, total)
+    t.ok(counts.most < 500, `${counts.most} have waited`)
   })
 
-t.test('a tree that is too large to end starves no earlier child', async (t) => {
-  const { counts, spawn, tree, runUntil } = queue()
+t.test('a branch that is too large to end starves no earlier child', async (t) => {
+  const { counts, top, spawn, tree, runUntil } = queue()
   let begun = 0
-  spawn(1, () => tree(2, 50, () => 2))
-  for (let at = 0; at < 19; at++) spawn(1, () => begun++)
-  runUntil(() => begun === 19)
-  t.equal(begun, 19, `after ${counts.ran} turns`)
+  spawn(top(), (parent) => {
+    spawn(parent, (own) => tree(own, 50, () => 2))
+    for (let at = 0; at < 60; at++) spawn(parent, () => begun++)
+  })
+  runUntil(() => begun === 60)
+  t.equal(begun, 60, `after ${counts.ran} turns`)
 })
 
-for (const [backlog, depths] of [
-  [8, 1],
-  [2000, 1],
-  [40, 6],
-] as const)
-  t.test(`${backlog} short-lived children at ${depths} depths do not hold up others`, async (t) => {
-    const { counts, spawn, runUntil } = queue()
-    const again = (depth: number) => spawn(depth, () => again(depth), true)
-    for (let at = 0; at < backlog * depths; at++) again(2 + (at % depths))
-    let begun = 0
-    for (let at = 0; at < 1000; at++) spawn(1, () => begun++)
-    runUntil(() => begun === 1000)
-    t.ok(counts.ran < 10_000, `${counts.ran} turns`)
+t.test('a large tree does not hold up another one', async (t) => {
+  const { counts, top, tree, runUntil } = queue()
+  tree(top(), 50, () => 2)
+  runUntil(() => counts.ran > 500)
+  let ran = 0
+  tree(
+    top(),
+    3,
+    () => 10,
+    1,
+    () => ran++,
+  )
+  runUntil(() => ran === 1110)
+  t.ok(counts.ran < 5000, `${counts.ran} turns`)
+})
+
+t.test('an actor that has lost a child has a tree of its own', async (t) => {
+  const { counts, top, spawn, tree, runUntil } = queue()
+  const root = top()
+  let service = root
+  spawn(root, (own) => {
+    service = own
   })
+  tree(root, 50, () => 2)
+  runUntil(() => counts.ran > 500)
+  service.hasLostChild = true
+  let ran = 0
+  tree(
+    service,
+    2,
+    () => 20,
+    1,
+    () => ran++,
+  )
+  runUntil(() => ran === 420)
+  t.ok(counts.ran < 3000, `${counts.ran} turns`)
+})
 
 t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
-  const { runQueue, counts, tree, runUntil } = queue()
+  const { runQueue, counts, top, tree, runUntil } = queue()
   let slowTurns = 0
   const slow = {
     run() {
@@ -88,9 +124,43 @@ t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
     },
   }
   runQueue.add(slow)
-  tree(1, 4, () => 10)
+  tree(top(), 4, () => 10)
   runUntil(() => counts.ran === 11_110)
   t.ok(slowTurns < 20, `${slowTurns} turns`)
+})
+
+/** Spawns the child of a new actor, so that the first turns of its own children may be held. */
+async function spawnBelow(system: System, definition: ActorDefinition): Promise<Ref> {
+  const top = actor('top', {
+    on: {
+      async spawn() {
+        const child = this.spawn(definition, 'child')
+        await child.ask.ping()
+        return child
+      },
+    },
+  })
+  return await (await system.spawn(top, 'top')).ask.spawn()
+}
+
+t.test("children take their first turns before their parent's next message fails", async (t) => {
+  await using system = await System.start({ workers: 0 })
+  system.watch(() => {})
+  let sent = 0
+  const mail = actor('mail', { on: { send: () => void sent++ } })
+  const dispatcher: ActorDefinition = actor('dispatcher', {
+    on: {
+      ping() {},
+      dispatch() {
+        for (let at = 0; at < 500; at++) void this.spawn(mail, `${at}`).tell.send()
+      },
+      fail: () => Promise.reject(new Error('broken')),
+    },
+  })
+  const { ask } = await spawnBelow(system, dispatcher)
+  await ask.dispatch()
+  await t.rejects(ask.fail(), { code: 'ACTOR_FAILED' })
+  t.equal(sent, 500)
 })
 
 t.test('a tree of actors stays small, and its siblings begin in order', async (t) => {
@@ -134,8 +204,9 @@ t.test('beside slow work on the event loop, children get whole slices', async (t
     turns++
     if (isOn) setImmediate(hog)
   }
-  const parent = actor('parent', {
+  const parent: ActorDefinition = actor('parent', {
     on: {
+      ping() {},
       async fanOut() {
         const children = Array.from({ length: 4000 }, (_, at) => this.spawn(child, `${at}`))
         setImmediate(hog)
@@ -143,72 +214,38 @@ t.test('beside slow work on the event loop, children get whole slices', async (t
       },
     },
   })
-  await (await system.spawn(parent, 'p')).ask.fanOut()
+  await (await spawnBelow(system, parent)).ask.fanOut()
   isOn = false
   t.ok(turns < 12, `${turns} turns`)
 })
 
-for (const [how, backlog] of [
-  ['has had no message', 0],
-  ['still waits for its first turn', 2000],
-] as const)
-  t.test(`on a busy thread, siblings restart in order although one ${how}`, async (t) => {
-    let now = 0
-    useClock(t, () => (now += 0.001))
-    await using system = await System.start({ workers: 0 })
-    system.watch(() => {})
-    const starts: string[] = []
-    const turns: string[] = []
-    const child = actor('child', {
-      start() {
-        starts.push(this.id)
-      },
-      on: {
-        spin() {
-          turns.push(this.id)
-          if (turns.length < 100) void this.self.tell.spin()
-        },
-        ping() {},
-        fail: () => Promise.reject(new Error('broken')),
-      },
-    })
-    const busy: ActorDefinition = actor('busy', {
-      on: {
-        spin() {
-          if (turns.length < 100) void this.self.tell.spin()
-        },
-      },
-    })
-    const parent = actor('parent', {
-      strategy: 'one-for-all',
-      start() {
-        for (const id of ['a', 'b', 'c']) this.spawn(child, id)
-      },
-      on: {
-        children() {
-          return ['a', 'b', 'c'].map((id) => this.child(child, id))
-        },
-      },
-    })
-    const crowd = actor('crowd', {
-      on: {
-        fill() {
-          for (let at = 0; at < backlog; at++) void this.spawn(busy, `${at}`).tell.spin()
-        },
-      },
-    })
-    const [a, b, c] = await (await system.spawn(parent, 'p')).ask.children()
-    await Promise.all([b?.ask.ping(), c?.ask.ping()])
-    const others = await Promise.all(
-      Array.from({ length: 40 }, (_, at) => system.spawn(busy, `${at}`)),
-    )
-    for (const each of others) void each.tell.spin()
-    await (await system.spawn(crowd, 'crowd')).ask.fill()
-    if (backlog > 0) void a?.tell.ping()
-    void c?.tell.fail()
-    await eventually(() => starts.length === 6)
-    t.same(starts.join(''), 'abcabc')
-    for (const each of [a, b]) void each?.tell.spin()
-    await eventually(() => turns.length >= 100)
-    t.notMatch(turns.join(''), /aa|bb/, 'each is in the run queue once')
+t.test('siblings restart in order, although some still wait for their first turns', async (t) => {
+  let now = 0
+  useClock(t, () => (now += 0.001))
+  await using system = await System.start({ workers: 0 })
+  system.watch(() => {})
+  const ids = Array.from({ length: 5000 }, (_, at) => `${at}`)
+  const starts: string[] = []
+  const child = actor('child', {
+    start() {
+      starts.push(this.id)
+    },
+    on: { ping() {}, fail: () => Promise.reject(new Error('broken')) },
+    supervise: { backoff: 1 },
   })
+  const parent: ActorDefinition = actor('parent', {
+    strategy: 'one-for-all',
+    on: {
+      ping() {},
+      fill() {
+        for (const [at, id] of ids.entries()) {
+          const { tell } = this.spawn(child, id)
+          if (at % 2 === 0) void (at === 0 ? tell.fail() : tell.ping())
+        }
+      },
+    },
+  })
+  await (await spawnBelow(system, parent)).ask.fill()
+  await eventually(() => starts.length === 2 * ids.length)
+  t.equal(starts.join(), [...ids, ...ids.slice(1), '0'].join(), 'the failed one has a back-off')
+})

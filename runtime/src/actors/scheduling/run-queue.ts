@@ -8,7 +8,7 @@ import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { nextTick } from '../../core/ticks.ts'
 import { inEmptyContext } from './async-context.ts'
-import { FirstTurns, type HeldTurn, type NewChild } from './first-turns.ts'
+import { FirstTurns } from './first-turns.ts'
 import { Timers } from './timers.ts'
 
 /** An actor with work, a pool with jobs, or timers without a delay. */
@@ -22,13 +22,12 @@ const SLICE_MS = 2
 const ROUNDS_MS = 0.25
 /** Ends a turn under a clock that stands still. A pool or a stash may never run out of messages. */
 const SLICE_READINGS_MAX = 8192
-/** With fewer tasks in the queue, a child's first turn is a task like any other. */
-const FEW_TASKS = 32
 const RESOLVED = Promise.resolve()
 
 /** The run queue of one thread. Each task is in it at most once, which bounds it. */
 export class RunQueue {
   readonly timers: Timers
+  readonly firstTurns: FirstTurns = new FirstTurns(this)
   /** The latest reading of the clock. */
   now: Millis = 0
   /**
@@ -46,7 +45,6 @@ export class RunQueue {
   readonly #clock: Clock
   readonly #flush: () => void
   readonly #tasks = new Fifo<Task>()
-  readonly #firstTurns = new FirstTurns(this)
   readonly #callbacks = new Fifo<() => void>()
   #sliceEndsAt: Millis = Number.NEGATIVE_INFINITY
   #roundsEndAt: Millis = Number.NEGATIVE_INFINITY
@@ -109,12 +107,6 @@ export class RunQueue {
   add(task: Task): void {
     this.#tasks.push(task)
     if (!this.#isAwake) this.#wake()
-  }
-
-  /** For the first instance of a child, until it has handled a message. Undefined if the child need not wait. */
-  addFirstTurn(child: NewChild): HeldTurn | undefined {
-    const isBusy = this.#tasks.count >= FEW_TASKS || !this.#firstTurns.isEmpty
-    return isBusy ? this.#firstTurns.add(child) : void this.add(child)
   }
 
   /** Calls `callback` before the next handler, and outside the code that is running. */
