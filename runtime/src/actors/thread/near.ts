@@ -10,7 +10,8 @@ export function chosenThreadOf<Worker>(
 ): Worker | number | undefined {
   if (near === undefined) return worker
   if (worker !== undefined) throw invalid("A spawn takes either 'near' or 'worker'.")
-  if (!refs.has(near)) throw invalid("'near' takes the ref of an actor of this system.")
+  if (!refs.has(near))
+    throw invalid("'near' takes the ref of an actor of this system, without with().")
   const { address } = refs.partsOf(near)
   const [target] = address.targets
   if (address.isPool || target === undefined)
