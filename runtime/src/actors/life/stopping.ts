@@ -79,6 +79,7 @@ export function endInstance(cell: Cell, inherited: StopReason = KILLED): void {
   instance.reason ??= inherited
   cell.toEnded(instance.reason)
   if (cell.children !== undefined) cell.noteChildrenEnding(endChildren(cell, instance.reason))
+  cell.releaseChildTurns()
   instance.end()
   cell.leaveCall()
   currentCall?.sequel?.cancel()

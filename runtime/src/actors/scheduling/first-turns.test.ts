@@ -21,16 +21,16 @@ function queue() {
   const all = new FirstTurns(runQueue)
   const counts = { waiting: 0, most: 0, ran: 0 }
   const top = () => new ChildTurns(all, undefined)
-  const spawn = (parent: ChildTurns, run: (own: ChildTurns) => void) => {
+  const spawn = (parent: ChildTurns, run: (own: ChildTurns) => void, handled = 1) => {
     counts.most = Math.max(counts.most, ++counts.waiting)
     const child = {
       run() {
         counts.waiting--
         counts.ran++
-        run(new ChildTurns(all, parent))
+        run(new ChildTurns(all, turn))
       },
     }
-    parent.add(child, 1)
+    const turn = parent.add(child, handled)
   }
   const tree = (
     parent: ChildTurns,
@@ -100,7 +100,7 @@ t.test('an actor that has lost a child has a tree of its own', async (t) => {
   })
   tree(root, 50, () => 2)
   runUntil(() => counts.ran > 500)
-  service.hasLostChild = true
+  service.childEnded()
   let ran = 0
   tree(
     service,
@@ -111,6 +111,28 @@ t.test('an actor that has lost a child has a tree of its own', async (t) => {
   )
   runUntil(() => ran === 420)
   t.ok(counts.ran < 3000, `${counts.ran} turns`)
+})
+
+t.test('each message of a top begins a tree of its own', async (t) => {
+  const { counts, top, spawn, tree, runUntil } = queue()
+  const server = top()
+  spawn(server, (own) => tree(own, 50, () => 8), 1)
+  runUntil(() => counts.ran > 500)
+  let ran = 0
+  spawn(
+    server,
+    (own) =>
+      tree(
+        own,
+        1,
+        () => 40,
+        1,
+        () => ran++,
+      ),
+    2,
+  )
+  runUntil(() => ran === 40)
+  t.ok(counts.ran < 1000, `${counts.ran} turns`)
 })
 
 t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
@@ -143,25 +165,28 @@ async function spawnBelow(system: System, definition: ActorDefinition): Promise<
   return await (await system.spawn(top, 'top')).ask.spawn()
 }
 
-t.test("children take their first turns before their parent's next message fails", async (t) => {
-  await using system = await System.start({ workers: 0 })
-  system.watch(() => {})
-  let sent = 0
-  const mail = actor('mail', { on: { send: () => void sent++ } })
-  const dispatcher: ActorDefinition = actor('dispatcher', {
-    on: {
-      ping() {},
-      dispatch() {
-        for (let at = 0; at < 500; at++) void this.spawn(mail, `${at}`).tell.send()
+for (const when of ['later', 'in the same turn'])
+  t.test(`children take their first turns before their parent fails ${when}`, async (t) => {
+    useClock(t, () => 1)
+    await using system = await System.start({ workers: 0 })
+    system.watch(() => {})
+    let sent = 0
+    const mail = actor('mail', { on: { send: () => void sent++ } })
+    const dispatcher: ActorDefinition = actor('dispatcher', {
+      on: {
+        ping() {},
+        dispatch() {
+          for (let at = 0; at < 500; at++) void this.spawn(mail, `${at}`).tell.send()
+        },
+        fail: () => Promise.reject(new Error('broken')),
       },
-      fail: () => Promise.reject(new Error('broken')),
-    },
+    })
+    const { ask } = await spawnBelow(system, dispatcher)
+    const dispatched = ask.dispatch()
+    if (when === 'later') await dispatched
+    await t.rejects(ask.fail(), { code: 'ACTOR_FAILED' })
+    t.equal(sent, 500)
   })
-  const { ask } = await spawnBelow(system, dispatcher)
-  await ask.dispatch()
-  await t.rejects(ask.fail(), { code: 'ACTOR_FAILED' })
-  t.equal(sent, 500)
-})
 
 t.test('a tree of actors stays small, and its siblings begin in order', async (t) => {
   useClock(t, () => 1)

@@ -34,10 +34,11 @@ export class FirstTurns implements Task {
     this.runQueue = runQueue
   }
 
-  hold(tree: TreeTurns, turn: FirstTurn, depth: number): void {
+  hold(turn: FirstTurn): void {
+    const { tree } = turn
     if (this.#holding.size === 0) this.runQueue.add(this)
     if (!tree.isHolding) this.#holding.add(tree)
-    tree.hold(turn, depth)
+    tree.hold(turn)
   }
 
   run(): void {

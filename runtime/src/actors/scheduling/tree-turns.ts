@@ -13,13 +13,16 @@ const PASSED_OVER_MAX = 4096
 export class FirstTurn implements Task {
   /** The pass of its tree in which it has become due. */
   readonly since: number
-  readonly #tree: TreeTurns
+  readonly tree: TreeTurns
+  /** 0 for a child of the tree's top. */
+  readonly depth: number
   #child: Task | undefined
   #isHeld = true
 
-  constructor(tree: TreeTurns, child: Task) {
+  constructor(tree: TreeTurns, depth: number, child: Task) {
+    this.depth = depth
     this.since = tree.pass
-    this.#tree = tree
+    this.tree = tree
     this.#child = child
     tree.dueCount++
   }
@@ -28,20 +31,22 @@ export class FirstTurn implements Task {
   release(): boolean {
     if (!this.#isHeld) return false
     this.#isHeld = false
-    this.#tree.runQueue.add(this)
+    this.tree.runQueue.add(this)
     return true
   }
 
-  /** The child no longer needs this turn. */
-  cancel(): void {
+  /** False if it has run, or was cancelled before. */
+  cancel(): boolean {
+    const wasDue = this.#child !== undefined
     this.#child = undefined
+    return wasDue
   }
 
   run(): void {
     const child = this.#child
     // Its parent may keep this object for longer than the child lives.
     this.#child = undefined
-    this.#tree.dueCount--
+    this.tree.dueCount--
     child?.run()
   }
 }
@@ -75,8 +80,8 @@ export class TreeTurns {
     return this.isHolding || this.dueCount > FEW_TURNS
   }
 
-  hold(turn: FirstTurn, depth: number): void {
-    this.#levelAt(depth).turns.push(turn)
+  hold(turn: FirstTurn): void {
+    this.#levelAt(turn.depth).turns.push(turn)
   }
 
   /** A depth gets a batch once all children that waited below it at its last batch have had theirs. */
