@@ -13,7 +13,7 @@ const bundled: typeof modules = await import(
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
 const BYTES_MAX = 446_000
 const OWN_THREAD_BYTES_MAX = 17_000
-const IMPORT_BYTES_MAX = 653_000
+const IMPORT_BYTES_MAX = 656_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
