@@ -74,6 +74,13 @@ export const MESSAGE_RULES: Rules = {
         .deathsOf(undefined)
         .filter((it) => history.isSameRound(it.index, index))
       if (deaths.length > 1 && (handler === 'import' || handler === 'start')) continue
+      // So may a thread that dies before its first actor. The trial of that import ends in a later round.
+      const hasDiedEmpty = history
+        .all('death')
+        .some(
+          (it) => it.index < index && history.lives.every(({ thread }) => thread !== it.ofThread),
+        )
+      if (hasDiedEmpty && handler === 'import') continue
       const hasThrown = history.all('done').some((it) => it.hasThrown && `m${it.id}` === handler)
       const isOverrun = history.all('overrun').length > 0 && history.roleOf(id).type === 'pool'
       const isPlanned =

@@ -81,7 +81,7 @@ export const TREE_RULES: Rules = {
         .filter((life) => life.ready < lastSignOf(history, failed) && life.over > failed.born)
         .filter((life) => !history.mayDie(life.worker, next.born))
       for (const life of siblings)
-        if (life.ending > next.born && next.born < history.closing && !isOrderly(life))
+        if (life.over > next.born && next.born < history.closing && !isOrderly(life))
           yield `${nameOf(next)} has started before the end of its sibling ${nameOf(life)}`
       // The siblings of two failures end in turns that may cross, and a hook waits for the actor's own children.
       const ended = siblings.filter(
