@@ -13,7 +13,7 @@ import {
 } from './measure.mjs'
 
 const CALLS = 5_000
-/** Most of a short run's time is V8's warm-up, which hardly shows in a long one. */
+/** A run with this many calls is long enough to hide V8's warm-up. */
 const LONG_CALLS = 60_000
 const OPEN_CALLS = 50
 const ENTITIES = 10

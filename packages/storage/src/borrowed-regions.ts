@@ -10,7 +10,7 @@ interface Borrowing {
   readonly file: BorrowedFile
   readonly loan: FileLoan
   readonly regions: Set<LogRegion>
-  /** Since the last sweep. */
+  /** Whether a region of the file was taken since the last sweep. */
   isUsed: boolean
 }
 

@@ -42,7 +42,7 @@ export class GeneratedFunction {
     return this.#names.getOrInsertComputed(value, () => new Code(`c${this.#names.size}`))
   }
 
-  /** The source is compiled in Node's main context. Under Jest, a literal would not be of the caller's classes. */
+  /** An empty array or object of the caller's classes. Under Jest, a literal would fail the test's `instanceof`. */
   empty(kind: ArrayConstructor | ObjectConstructor): Code {
     return js`new ${this.constant(kind)}()`
   }

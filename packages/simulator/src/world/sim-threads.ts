@@ -10,7 +10,7 @@ const FILES_MAX = 16
 export class SimThreads {
   readonly #brokers: number
   readonly #count: number
-  /** Opens a thread's door to the disk of its broker's newest life. */
+  /** By broker: opens the disk for a thread of the broker's latest start. */
   readonly #doors = new Map<number, () => Files>()
 
   constructor({ cluster: { brokers, threadsPerBroker = 1 } }: Plan) {
@@ -37,7 +37,7 @@ export class SimThreads {
     return groupedHost(host, { threadsOf: (node) => this.of(brokerOf(node)) })
   }
 
-  /** The first thread starts first, and begins a life of the disk with `open`. */
+  /** A broker's first thread opens the disk with `open`. The further threads start later, and share that disk. */
   files(thread: string, open: () => Files): Files {
     if (!this.areSeveral) return open()
     const broker = brokerOf(thread)

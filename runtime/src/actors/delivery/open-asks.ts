@@ -62,7 +62,7 @@ export class OpenAsk {
   route: AskRoute | undefined
   unlisten: (() => void) | undefined
   items: ItemReceiver | undefined
-  /** Its neighbours among the asks that are newer than the timer. */
+  /** Links of the list of asks that are not in the heap yet. */
   earlier: OpenAsk | undefined
   later: OpenAsk | undefined
   readonly #subject: Address | string
@@ -101,7 +101,7 @@ export class OpenAsks {
   readonly #slots: (OpenAsk | undefined)[] = []
   readonly #freeSlots: number[] = []
   readonly #deadlines = new TimerHeap<number>()
-  /** The ends of a list of the asks that are newer than the timer. Most end before it, and so never enter the heap. */
+  /** The list of asks opened since the timer was set. Most asks end before the timer fires, and skip the heap. */
   #firstNew: OpenAsk | undefined
   #lastNew: OpenAsk | undefined
   // One listener per signal, as Node warns from the eleventh on.

@@ -1,4 +1,4 @@
-// The order of children's first turns: small trees, siblings in order, and nobody left waiting.
+// Children's first turns keep a tree small, keep siblings in order, and let other actors run.
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
 import { type ActorDefinition, actor, type Ref, System } from '../index.ts'

@@ -27,7 +27,7 @@ export class FirstTurn implements Task {
     tree.dueCount++
   }
 
-  /** Puts it into the run queue. False if it has been there already. */
+  /** Puts a held turn into the run queue. False for any other turn. */
   release(): boolean {
     if (!this.#isHeld) return false
     this.#isHeld = false
@@ -35,7 +35,7 @@ export class FirstTurn implements Task {
     return true
   }
 
-  /** False if it has run, or was cancelled before. */
+  /** True if the turn was still due. */
   cancel(): boolean {
     const wasDue = this.#child !== undefined
     this.#child = undefined
@@ -44,7 +44,7 @@ export class FirstTurn implements Task {
 
   run(): void {
     const child = this.#child
-    // Its parent may keep this object for longer than the child lives.
+    // The parent may keep this turn for longer than the child lives.
     this.#child = undefined
     this.tree.dueCount--
     child?.run()

@@ -325,7 +325,7 @@ export class PoolChannel extends Channel<Parcel> implements PoolOutlet {
     this.pace?.close()
   }
 
-  /** Not a getter: V8 calls into its runtime for each use of a private one. */
+  /** A method, since V8 runs private getters slowly. */
   #queue(): JobQueue {
     assert(this.#shared !== undefined, 'a pool with jobs has a queue')
     return this.#shared
