@@ -42,11 +42,7 @@ export class BorrowedReads {
 
 function borrowedRegions(context: Context<SweepMessages>): BorrowedRegions {
   const meter = ThreadMeter.of(context)
-  return new BorrowedRegions(context.doors.files, {
-    transferred: (sizeBytes) => {
-      meter.sendfileBytes += sizeBytes
-    },
-    // The consumer fetches again, and the partition then meets a failure of its disk itself.
-    failed: () => {},
+  return new BorrowedRegions(context.doors.files, (sizeBytes) => {
+    meter.sendfileBytes += sizeBytes
   })
 }

@@ -1,5 +1,6 @@
 // A region of another thread's log has the batches that were chosen or none, and keeps no removed file open.
 import {
+  FileError,
   type Files,
   lendingFiles,
   limitOpenFiles,
@@ -22,9 +23,8 @@ function threads() {
     descriptors.open += change
     if (change > 0) descriptors.opened++
   })
-  const events = { transferred: () => {}, failed: () => {} }
-  const sender = new BorrowedRegions(lendingFiles(limited, lending), events)
-  return { files, log: filled(25, files), sender, descriptors }
+  const sender = new BorrowedRegions(lendingFiles(limited, lending), () => {})
+  return { disk, files, log: filled(25, files), sender, descriptors }
 }
 
 function lent(log: Log, offset: number, upTo = log.endOffset): [LentRegion, Uint8Array] {
@@ -117,3 +117,24 @@ t.test('without a free descriptor, an idle file gives way and a busy one does no
   first?.release()
   t.same(bytesOf(sender.take(third)), wanted)
 })
+
+t.test(
+  'batches that could not be read are left to their partition, which meets the cause',
+  async (t) => {
+    const { disk, log, sender } = threads()
+    const [[broken], [other]] = [lent(log, 2), lent(log, 4)]
+    const open = disk.open
+    disk.open = (path, mode) =>
+      Object.assign(open(path, mode), {
+        read() {
+          throw new FileError('EIO', 'read', path)
+        },
+      })
+    t.equal(bytesOf(sender.take(broken)), undefined)
+    disk.open = open
+    for (let count = 0; count < 3; count++) sender.sweep()
+    t.ok(bytesOf(sender.take(other)), 'other batches are still sent from the file')
+    t.equal(sender.take(broken), undefined, 'the next fetch gets no region')
+    t.ok(bytesOf(sender.take(broken)), 'the partition has read them, so the failure has passed')
+  },
+)

@@ -5,6 +5,8 @@
 import { type BorrowedFile, FileError, type FileLoan, type Files } from '@actorlog/io-interfaces'
 import { type LentRegion, LogRegion, type RegionEvents } from './log-region.ts'
 
+const UNREADABLE_MAX = 1024
+
 /** An open file, and the regions that still read it. */
 interface Borrowing {
   readonly file: BorrowedFile
@@ -17,12 +19,17 @@ interface Borrowing {
 /** Keeps one descriptor for each segment that is being sent. */
 export class BorrowedRegions {
   readonly #files: Files
-  readonly #events: RegionEvents
+  readonly #transferred: RegionEvents['transferred']
   readonly #byPath = new Map<string, Borrowing>()
+  /**
+   * Where a read has failed. Only the lender can tell a broken disk from its own truncation, and it does not read what
+   * it lends. So the next region at such a place is refused, and the lender reads those batches itself.
+   */
+  readonly #unreadable = new Set<string>()
 
-  constructor(files: Files, events: RegionEvents) {
+  constructor(files: Files, transferred: RegionEvents['transferred']) {
     this.#files = files
-    this.#events = events
+    this.#transferred = transferred
   }
 
   /** No file is open, so no `sweep` is needed. */
@@ -30,13 +37,18 @@ export class BorrowedRegions {
     return this.#byPath.size === 0
   }
 
-  /** Undefined if the file has changed since the region was chosen, or cannot be opened. */
+  /** Undefined if the file has changed since the region was chosen, or cannot be opened or read. */
   take({ loan, position, length, baseOffset }: LentRegion): LogRegion | undefined {
+    if (this.#unreadable.size > 0 && this.#unreadable.delete(placeOf(loan, position)))
+      return undefined
     const borrowing = this.#current(loan) ?? this.#open(loan)
     if (borrowing === undefined) return undefined
     borrowing.isUsed = true
     const { file, regions } = borrowing
-    return new LogRegion({ file, position, length, baseOffset }, regions, this.#events)
+    return new LogRegion({ file, position, length, baseOffset }, regions, {
+      transferred: this.#transferred,
+      failed: () => this.#noteUnreadable(placeOf(loan, position)),
+    })
   }
 
   /** Closes the files that have changed, and those that nobody has used since the last sweep. */
@@ -46,6 +58,12 @@ export class BorrowedRegions {
       if (isIdle || borrowing.file.hasChanged()) this.#close(borrowing)
       borrowing.isUsed = false
     }
+  }
+
+  #noteUnreadable(place: string): void {
+    const [oldest] = this.#unreadable.size >= UNREADABLE_MAX ? this.#unreadable : []
+    if (oldest !== undefined) this.#unreadable.delete(oldest)
+    this.#unreadable.add(place)
   }
 
   #current(loan: FileLoan): Borrowing | undefined {
@@ -88,4 +106,8 @@ export class BorrowedRegions {
       if (!(error instanceof FileError)) throw error
     }
   }
+}
+
+function placeOf({ path }: FileLoan, position: number): string {
+  return `${position} ${path}`
 }
