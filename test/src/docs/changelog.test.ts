@@ -1,4 +1,4 @@
-// A reader of the changelog learns first what is new, then what can go wrong unnoticed, and last what an error will say.
+// A reader of the changelog learns first what is new, then what can change unnoticed, and last what ends in an error.
 import t from 'tap'
 import { readSource } from '../style/repository.ts'
 
