@@ -25,6 +25,10 @@ export class RegionWriter {
   constructor(socket: NetSocket, written: () => void) {
     this.#socket = socket
     this.#written = written
+    // Where BBR is the system's default, a timer sends each burst even to this machine, which halves the rate.
+    const calls = systemCalls()
+    if (typeof calls !== 'string' && socket.remoteAddress === socket.localAddress)
+      calls.stopPacing(descriptorOf(socket))
   }
 
   get pendingBytes(): number {

@@ -8,7 +8,8 @@ import { join } from 'node:path'
 import { type File, socketsSuite } from '@actorlog/io-interfaces'
 import t from 'tap'
 import { nodeFiles } from './files.ts'
-import { descriptorOf } from './region-writer.ts'
+import { withFfi } from './native-functions.ts'
+import { descriptorOf, RegionWriter } from './region-writer.ts'
 import { sendPathOf } from './sendfile.ts'
 import { NodeSockets } from './sockets.ts'
 
@@ -128,4 +129,29 @@ t.test('bytes beyond the end, and closed files, are not sent', withSendfile, asy
   // It gets the number of the closed one.
   fileOf(new Uint8Array(100))
   t.equal(file.transferTo?.(1, 0, 100), 0)
+})
+
+t.test('regions for this machine leave without pacing', withSendfile, async (t) => {
+  const server = createServer().listen(0, '127.0.0.1')
+  t.teardown(() => server.close())
+  await once(server, 'listening')
+  const reader = connect((server.address() as AddressInfo).port, '127.0.0.1')
+  t.teardown(() => reader.destroy())
+  const [writer] = await once(server, 'connection')
+  new RegionWriter(writer, () => {}).add([regionOf(Buffer.from('a'))])
+  const [IPPROTO_TCP, TCP_CONGESTION] = [6, 13]
+  const name = Buffer.alloc(16)
+  const result = withFfi(({ dlopen }) =>
+    dlopen(null, {
+      getsockopt: { arguments: ['int32', 'int32', 'int32', 'buffer', 'buffer'], return: 'int32' },
+    }).functions.getsockopt(
+      descriptorOf(writer),
+      IPPROTO_TCP,
+      TCP_CONGESTION,
+      name,
+      Int32Array.of(name.length),
+    ),
+  )
+  t.same([result, name.toString().replaceAll('\0', '')], [0, 'reno'])
+  writer.destroy()
 })

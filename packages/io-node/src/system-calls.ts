@@ -14,6 +14,8 @@ export interface SystemCalls {
   reserve(file: number, position: number, length: number): void
   /** While it is corked, a TCP socket sends only full packets. */
   cork(socket: number, isCorked: boolean): void
+  /** Gives a TCP socket the congestion control Reno, which every user may choose, and which paces no packets. */
+  stopPacing(socket: number): void
   /** Takes the open file description lock on a whole file; false if another holds a lock. Throws if there are none. */
   tryLock(file: number): boolean
 }
@@ -22,6 +24,7 @@ type NativeFunctions = ReturnType<typeof openLibc>
 
 const IPPROTO_TCP = 6
 const TCP_CORK = 3
+const TCP_CONGESTION = 13
 const FALLOC_FL_KEEP_SIZE = 1
 const F_OFD_GETLK = 36
 const F_OFD_SETLK = 37
@@ -100,6 +103,11 @@ function callsOf(functions: NativeFunctions): SystemCalls {
       option[0] = Number(isCorked)
       // A failure changes only the sizes of packets.
       setsockopt(socket, IPPROTO_TCP, TCP_CORK, option, option.byteLength)
+    },
+    stopPacing(socket) {
+      const name = Buffer.from('reno')
+      // A failure changes only the speed.
+      setsockopt(socket, IPPROTO_TCP, TCP_CONGESTION, name, name.length)
     },
     tryLock(file) {
       // `struct flock` begins with the type; zeros mean the whole file.
