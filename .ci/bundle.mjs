@@ -68,20 +68,23 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/src/actors/values/[\\w-]+',
     'runtime/src/actors/(api/(address|options|refusal-error)|definitions/definition|thread/(handler-deadline|stray-errors))',
     'runtime/src/actors/(scheduling/(async-context|time-limit)|counters/counters)',
-    'runtime/src/actors/interceptors/[\\w-]+',
   ],
   'actor-host': [
     'runtime/src/actors/transport/(?!thread-gate|on-demand)[\\w-]+',
     'runtime/src/threads/(node-actor-doors|poll-loop|wakefulness)',
-    'runtime/src/actors/life/(cell|handler-context|handling|host|instance|kept|last-messages|lifecycle|second-state)',
-    'runtime/src/actors/life/(intercepted-handlers|message-timer|starting|stopping|supervision|user-code)',
+    'runtime/src/actors/life/(cell|handler-context|handling|host|instance|kept|last-messages|lifecycle)',
+    'runtime/src/actors/life/(starting|stopping|supervision|user-code)',
     'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module))',
-    'runtime/src/actors/scheduling/(child-turns|first-turns|run-queue|timers|tree-turns)',
+    'runtime/src/actors/scheduling/(run-queue|timers)',
     'runtime/src/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
     'runtime/src/actors/delivery/pools/(job-timeout|pool-intake)',
     'runtime/src/actors/(imports/(importer|load-definition|source)|thread/(endpoint|local-peer))',
     'runtime/src/actors/view/(sums|thread-reader)',
     'runtime/src/actors/system/(router|closing/(activity|thread-closing))',
+  ],
+  // The jobs of a plain module need none of these.
+  'actor-definitions': [
+    'runtime/src/actors/(api/spawn-settings|definitions/actor|interceptors/(?!on-demand)[\\w-]+)',
   ],
 }).map(([name, paths]) => {
   const pattern = new RegExp(`/(${paths.join('|')})\\.ts$`)

@@ -259,7 +259,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Messages that one actor has [stashed, deferred or streaming](actors.md#back-pressure)',
-          `${count('runtime/src/actors/api/options.ts', 'STASH_CAPACITY')} (\`mailbox.stashCapacity\`)`,
+          `${count('runtime/src/actors/api/spawn-settings.ts', 'STASH_CAPACITY')} (\`mailbox.stashCapacity\`)`,
           'An ask fails with `ACTOR_OVERLOADED`. A tell is kept, and the promise of the next tell waits',
         ],
         [

@@ -10,7 +10,8 @@ import { type AnyDefinition, isDefinition } from '../definitions/definition.ts'
 import { definitionOfModule } from '../definitions/plain-module.ts'
 import { forgetLoads } from '../inference/index.ts'
 import type { Interceptor } from '../interceptors/interceptor.ts'
-import { type InterceptorSource, interceptorAmong } from '../interceptors/sources.ts'
+import * as interceptors from '../interceptors/on-demand.ts'
+import type { InterceptorSource } from '../interceptors/sources.ts'
 import type { ThreadServices } from '../services/thread-services.ts'
 import { codeOf } from '../values/thrown.ts'
 import * as onDemand from './on-demand.ts'
@@ -93,7 +94,8 @@ export class DefinitionLoader {
   #findInterceptors(): Promise<Interceptor[]> {
     const found = this.#interceptorSources.map(async (source) => {
       const subject = `the interceptor '${source.name}' from ${source.module}`
-      return interceptorAmong(valuesOf(await this.#exportsOf(source.module, subject)), source)
+      const exported = valuesOf(await this.#exportsOf(source.module, subject))
+      return interceptors.interceptorAmong(exported, source)
     })
     return Promise.all(found)
   }

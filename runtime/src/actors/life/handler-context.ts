@@ -2,17 +2,8 @@
 // nothing.
 
 import type { Duration, Millis } from '@actorlog/io-interfaces'
-import { ActorError } from '../../errors.ts'
 import { labelOf } from '../api/address.ts'
-import {
-  checkInteger,
-  checkKeys,
-  deciderOf,
-  delayOf,
-  invalid,
-  millisOf,
-  settingsOf,
-} from '../api/options.ts'
+import { checkInteger, checkKeys, delayOf, invalid, millisOf } from '../api/options.ts'
 import type { Ref, Tells } from '../api/ref.ts'
 import type { StopReason } from '../api/stop-reason.ts'
 import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
@@ -26,17 +17,15 @@ import {
   type Timer,
 } from '../definitions/definition.ts'
 import type { Thread } from '../definitions/extension.ts'
-import { actorKey, addressOf, checkStoredValues, outlineOf } from '../definitions/keys.ts'
+import { actorKey, checkStoredValues } from '../definitions/keys.ts'
 import type { HandlerCall } from '../delivery/handler-call.ts'
 import type { ServiceDefinition } from '../services/service.ts'
 import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
 import { type Packed, packReusable, unpack } from '../values/packed.ts'
-import type { ActorParts, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
-import { MessageTimer } from './message-timer.ts'
 import * as onDemand from './on-demand.ts'
-import { killChild, stopAfterMailbox } from './stopping.ts'
+import { stopAfterMailbox } from './stopping.ts'
 
 type Defer = (work: PromiseLike<unknown> | ((reply: Deferred<unknown>) => unknown)) => void
 
@@ -140,48 +129,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     id: string,
     options: ChildOptions & { input?: unknown } = {},
   ): Ref {
-    checkIdentity(definition, id)
-    checkKeys(options, ['input', 'supervise', 'mailbox', 'worker', 'near'], "A child's spawn()")
-    if (this.#instance.isOver) throw this.#instance.endedError()
-    const parent = this.#instance.cell
-    const { name, behavior } = definition
-    const key = actorKey(parent.parts.key, name, id)
-    if (parent.host.childAt(key) !== undefined) {
-      const text = `${labelOf(parent.parts.address)} already has the child ${labelOf({ name, id })}.`
-      throw new ActorError('ACTOR_NAME_TAKEN', text)
-    }
-    // The parent's list has decided its thread, and has had the services opened there.
-    const lacking = behavior.services?.find(
-      (it) => !this.#instance.definition.behavior.services?.includes(it),
-    )
-    if (lacking !== undefined)
-      throw invalid(
-        `The child '${name}' needs the service '${lacking.name}'. Add it to 'services' of its parent '${this.#instance.definition.name}' too.`,
-      )
-    const { endpoint } = parent
-    const settings = settingsOf(behavior, options)
-    const address = addressOf(outlineOf(definition), id, settings, [
-      { worker: endpoint.index, key },
-    ])
-    if (address.isDurable) checkStoredValues([options.input], "'input'")
-    const input = packReusable(options.input, endpoint.refs, 'input')
-    const parts = { key, address, settings, input, decide: deciderOf(options) }
-    const child = this.#addChild(definition, parts, options)
-    this.#instance.undoLog?.undos.push(() => killChild(child))
-    return child.ref
-  }
-
-  #addChild(definition: AnyDefinition, parts: ActorParts, options: ChildOptions): Child {
-    const parent = this.#instance.cell
-    const { host, endpoint } = parent
-    if (options.worker !== undefined || options.near !== undefined) {
-      const remote = host.openRemoteChildren()
-      const worker = remote.threadOf(this.#instance, definition, options)
-      if (worker !== endpoint.index) return remote.spawn(parent, definition, parts, worker)
-    }
-    const child = host.add(parts, { parent })
-    child.start(definition)
-    return child
+    return onDemand.spawnChild(this.#instance, definition, id, options)
   }
 
   child(definition: AnyDefinition, id: string): Ref | undefined {
@@ -276,7 +224,13 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (this.#instance.cell.commits !== undefined)
       checkStoredValues(given, `The timer '${message}'`)
     const args = unpack(packReusable(given, refs, 'arguments of a timer'), refs)
-    const timer = new MessageTimer(this.#instance, { message, handler, args, afterMs, repeats })
+    const timer = new onDemand.MessageTimer(this.#instance, {
+      message,
+      handler,
+      args,
+      afterMs,
+      repeats,
+    })
     return { cancel: () => timer.cancel() }
   }
 

@@ -16,6 +16,7 @@ import { drop, isCausedByEnd } from '../delivery/handler-call.ts'
 import type { Envelope } from '../delivery/mailbox.ts'
 import { PoolIntake } from '../delivery/pools/pool-intake.ts'
 import { inEmptyContext } from '../scheduling/async-context.ts'
+import type { FirstTurns } from '../scheduling/first-turns.ts'
 import type { Endpoint, Receiver } from '../thread/endpoint.ts'
 import { RESTARTED, TERMINATED } from '../transport/frames.ts'
 import { lowestThreadOf, type QueueOffer } from '../transport/job-queue.ts'
@@ -31,6 +32,7 @@ import * as byKey from './by-key/on-demand.ts'
 import { type ActorParts, type Birth, Cell, type Child } from './cell.ts'
 import { LastMessages } from './last-messages.ts'
 import type { FirstStart } from './lifecycle.ts'
+import * as onDemand from './on-demand.ts'
 import type { ChildOrder } from './placement/child-order.ts'
 import * as placement from './placement/on-demand.ts'
 import type { RemoteChildren } from './placement/remote-children.ts'
@@ -79,6 +81,7 @@ export class Host implements Receiver {
   readonly earlierCleaning: Set<Cell> = new Set()
   readonly actors: Map<string, Cell> = new Map()
   // Each of these is made, and its code is loaded, at its first use.
+  firstTurns: FirstTurns | undefined
   keyed: KeyedActors | undefined
   keyedRefs: KeyedRefs | undefined
   subscriptions: Subscriptions | undefined
@@ -150,6 +153,11 @@ export class Host implements Receiver {
   /** `key` is the one that the child has, or would have, on this thread. */
   childAt(key: string): Child | undefined {
     return this.actors.get(key) ?? this.remoteChildren?.find(key)
+  }
+
+  openFirstTurns(): FirstTurns {
+    this.firstTurns ??= new onDemand.FirstTurns(this.endpoint.runQueue)
+    return this.firstTurns
   }
 
   openKeyed(): KeyedActors {

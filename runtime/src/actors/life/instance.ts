@@ -11,7 +11,7 @@ import type { PendingTimer } from '../scheduling/timers.ts'
 import type { ActorWatches } from './actor-watches.ts'
 import type { Cell } from './cell.ts'
 import { HandlerContext } from './handler-context.ts'
-import { handlersOn } from './intercepted-handlers.ts'
+import * as intercepted from './intercepted/on-demand.ts'
 
 const TIMERS_MAX = 65_536
 
@@ -44,7 +44,9 @@ export class Instance {
   constructor(cell: Cell, definition: AnyDefinition) {
     this.cell = cell
     this.definition = definition
-    this.handlers = handlersOn(cell.endpoint, definition)
+    const { on, interceptors = cell.endpoint.interceptors } = definition.behavior
+    this.handlers =
+      interceptors === undefined ? on : intercepted.handlersOn(cell.endpoint, definition)
     this.beganAt = cell.endpoint.runQueue.now
   }
 

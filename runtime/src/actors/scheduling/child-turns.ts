@@ -26,9 +26,9 @@ export class ChildTurns {
     this.#depth = own === undefined ? 0 : own.depth + 1
   }
 
-  /** Whether a child may be held. */
+  /** Whether a child is held. Siblings are released in order, so the last one tells. */
   get isHolding(): boolean {
-    return this.#held !== undefined
+    return this.#held?.at(-1)?.isHeld === true
   }
 
   /** `message` is the number of the actor's message that has spawned the child. */

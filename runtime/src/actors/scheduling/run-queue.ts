@@ -8,7 +8,6 @@ import type { ActorDoors } from '../../actor-doors.ts'
 import { Fifo } from '../../core/fifo.ts'
 import { nextTick } from '../../core/ticks.ts'
 import { inEmptyContext } from './async-context.ts'
-import { FirstTurns } from './first-turns.ts'
 import { Timers } from './timers.ts'
 
 /** An actor with work, a pool with jobs, or timers without a delay. */
@@ -27,7 +26,6 @@ const RESOLVED = Promise.resolve()
 /** The run queue of one thread. Each task is in it at most once, which bounds it. */
 export class RunQueue {
   readonly timers: Timers
-  readonly firstTurns: FirstTurns = new FirstTurns(this)
   /** The latest reading of the clock. */
   now: Millis = 0
   /**

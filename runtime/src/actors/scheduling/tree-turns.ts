@@ -27,6 +27,10 @@ export class FirstTurn implements Task {
     tree.dueCount++
   }
 
+  get isHeld(): boolean {
+    return this.#isHeld
+  }
+
   /** Puts a held turn into the run queue. False for any other turn. */
   release(): boolean {
     if (!this.#isHeld) return false

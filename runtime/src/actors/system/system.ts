@@ -13,25 +13,17 @@ import { THREADS_MAX } from '../../threads/topology.ts'
 import { isActorThread } from '../api/actor-thread.ts'
 import { type Address, keyOf, labelOf } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'
-import {
-  checkInteger,
-  checkKeys,
-  checkNoDecider,
-  checkResourceLimits,
-  invalid,
-  limitOf,
-  type SpawnSettings,
-  settingsOf,
-} from '../api/options.ts'
+import { checkInteger, checkKeys, invalid, limitOf, type SpawnSettings } from '../api/options.ts'
 import type { PoolRef } from '../api/pool-ref.ts'
 import type { AnyMessages, Ref, Tells } from '../api/ref.ts'
+import { checkNoDecider, checkResourceLimits, settingsOf } from '../api/spawn-settings.ts'
 import type { ActorDetails, InspectOptions, SystemView } from '../api/view.ts'
+import { checkNoAddedParts } from '../definitions/actor.ts'
 import type { Broadcast } from '../definitions/broadcasts/broadcast.ts'
 import {
   type ActorDefinition,
   type AnyDefinition,
   checkIdentity,
-  checkNoAddedParts,
   type SpawnArguments,
 } from '../definitions/definition.ts'
 import type { Thread } from '../definitions/extension.ts'

@@ -1,14 +1,11 @@
 // The sending side of actors by key. A key decides its thread by a hash, so a ref needs no question to any thread.
 // A message names only its actor. So each thread that gets such messages is first introduced to their definition.
 import { type Address, labelOf } from '../../api/address.ts'
-import { invalid, settingsOf } from '../../api/options.ts'
+import { invalid } from '../../api/options.ts'
 import type { Ref } from '../../api/ref.ts'
-import {
-  type AnyDefinition,
-  checkIdentity,
-  checkNoAddedParts,
-  isDefinition,
-} from '../../definitions/definition.ts'
+import { settingsOf } from '../../api/spawn-settings.ts'
+import { checkNoAddedParts } from '../../definitions/actor.ts'
+import { type AnyDefinition, checkIdentity, isDefinition } from '../../definitions/definition.ts'
 import {
   actorKey,
   addressOf,

@@ -1,6 +1,7 @@
 // The children that the actors of one thread have on other threads.
 import type { Address, DefinitionSource } from '../../api/address.ts'
-import { checkInteger, checkNoDecider, invalid } from '../../api/options.ts'
+import { checkInteger, invalid } from '../../api/options.ts'
+import { checkNoDecider } from '../../api/spawn-settings.ts'
 import type { AnyDefinition, ChildOptions } from '../../definitions/definition.ts'
 import { type Outline, outlineOf } from '../../definitions/keys.ts'
 import { MAIN } from '../../thread/endpoint.ts'

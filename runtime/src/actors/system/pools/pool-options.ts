@@ -3,14 +3,12 @@ import type { Duration, Millis } from '@actorlog/io-interfaces'
 import { THREADS_MAX } from '../../../threads/topology.ts'
 import {
   checkInteger,
-  checkNoDecider,
   invalid,
   limitOf,
-  memberSupervise,
   type Settings,
   type SpawnSettings,
-  settingsOf,
 } from '../../api/options.ts'
+import { checkNoDecider, memberSupervise, settingsOf } from '../../api/spawn-settings.ts'
 import type { AnyDefinition } from '../../definitions/definition.ts'
 
 /** Options of `system.pool`. The pool has room for `mailbox.capacity` (default 1) unfinished jobs for each member. */

@@ -1,16 +1,16 @@
 // What only a durable actor has: its journal, the answers and tells that wait for a commit, and what a refusal undoes.
 
-import type { Journal } from '../definitions/extension.ts'
-import type { HandlerCall } from '../delivery/handler-call.ts'
-import { Envelope } from '../delivery/mailbox.ts'
-import { dropReasonOf, Outbox } from '../delivery/outbox.ts'
-import { UndoLog } from '../delivery/undo-log.ts'
-import { STOP } from '../transport/frames.ts'
-import { discard, type Packed } from '../values/packed.ts'
-import { codeOf } from '../values/thrown.ts'
-import type { Cell } from './cell.ts'
-import type { Instance } from './instance.ts'
-import { fail } from './supervision.ts'
+import type { Journal } from '../../definitions/extension.ts'
+import type { HandlerCall } from '../../delivery/handler-call.ts'
+import { Envelope } from '../../delivery/mailbox.ts'
+import { dropReasonOf, Outbox } from '../../delivery/outbox.ts'
+import { UndoLog } from '../../delivery/undo-log.ts'
+import { STOP } from '../../transport/frames.ts'
+import { discard, type Packed } from '../../values/packed.ts'
+import { codeOf } from '../../values/thrown.ts'
+import type { Cell } from '../cell.ts'
+import type { Instance } from '../instance.ts'
+import { fail } from '../supervision.ts'
 
 /** The writes of one actor, across its instances. */
 export class Commits {

@@ -1,17 +1,15 @@
 // The further calls of a durable actor's `state`: the second, whose result the journal compares with the first, and
 // those after a refusal. What they start through their context, and their tells, have no effect: the first call has
 // done the same.
-import type { Ref } from '../api/ref.ts'
-import type { AnyDefinition, Timer } from '../definitions/definition.ts'
-import type { Journal } from '../definitions/extension.ts'
-import { Outbox } from '../delivery/outbox.ts'
-import type { Endpoint } from '../thread/endpoint.ts'
-import { copy, unpack } from '../values/packed.ts'
-import type { Cell } from './cell.ts'
-import { HandlerContext } from './handler-context.ts'
-import type { Instance } from './instance.ts'
-import { killChild } from './stopping.ts'
-import { callHook } from './user-code.ts'
+import type { Ref } from '../../api/ref.ts'
+import type { AnyDefinition, Timer } from '../../definitions/definition.ts'
+import type { Journal } from '../../definitions/extension.ts'
+import { Outbox } from '../../delivery/outbox.ts'
+import type { Endpoint } from '../../thread/endpoint.ts'
+import { HandlerContext } from '../handler-context.ts'
+import type { Instance } from '../instance.ts'
+import { killChild } from '../stopping.ts'
+import { callHook, inputOf } from '../user-code.ts'
 
 /** Long enough for `Date.now()` to change. */
 const CLOCK_TICK_MS = 2
@@ -50,11 +48,6 @@ class SecondContext extends HandlerContext {
   override every(): Timer {
     return IDLE_TIMER
   }
-}
-
-/** Copied again, so that no call of `state` sees what an earlier one did to its input. */
-export function inputOf({ parts, endpoint }: Cell): unknown {
-  return copy(unpack(parts.input, endpoint.refs), endpoint.refs)
 }
 
 /** Throws if the journal refuses the two results. */

@@ -6,13 +6,13 @@ import {
   type AnyDefinition,
   type Behavior,
   isStream,
-} from '../definitions/definition.ts'
-import { intercept, interceptorsOf } from '../interceptors/intercept.ts'
-import type { InterceptedCall, Interceptor } from '../interceptors/interceptor.ts'
-import type { Endpoint } from '../thread/endpoint.ts'
-import { discardUnsent } from '../values/handles.ts'
-import { discard } from '../values/packed.ts'
-import { HandlerContext } from './handler-context.ts'
+} from '../../definitions/definition.ts'
+import { intercept, interceptorsOf } from '../../interceptors/intercept.ts'
+import type { InterceptedCall, Interceptor } from '../../interceptors/interceptor.ts'
+import type { Endpoint } from '../../thread/endpoint.ts'
+import { discardUnsent } from '../../values/handles.ts'
+import { discard } from '../../values/packed.ts'
+import { HandlerContext } from '../handler-context.ts'
 
 type On = Behavior['on']
 
