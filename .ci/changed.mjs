@@ -5,7 +5,7 @@ import { MAIN, ROOT, readManifest, workspaceFolders } from './workspaces.mjs'
 /** Its tests of style and of the manual read every file of the repository. */
 const READS_ALL = 'test'
 /** Their tests run the program or the exports of the main package, which depends on them. */
-const RUN_MAIN = ['packages/cli', 'packages/container-stand-in', 'packages/library']
+const RUN_MAIN = ['packages/cli', 'packages/container-stand-in', 'packages/cluster-api']
 const OUTPUT_BYTES_MAX = 67_108_864
 
 /**

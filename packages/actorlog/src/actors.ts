@@ -4,7 +4,7 @@ import { wrapSources } from '@actorlog/io-node/sources/wrapped'
 // At the import, since a module that follows may copy a function: `const { randomUUID } = require('node:crypto')`.
 wrapSources()
 
-export { System, type SystemOptions } from '@actorlog/library/actors/system'
+export { System, type SystemOptions } from '@actorlog/cluster-api/actors/system'
 export {
   type ActorColumn,
   type ActorContext,

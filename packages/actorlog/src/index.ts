@@ -43,21 +43,21 @@ export {
   type TransactionOffsets,
   topic,
 } from '@actorlog/client'
-export type { HttpAccess } from '@actorlog/http-api/serve'
-export type { Actors, StalledActor } from '@actorlog/library/cluster/actors'
-export type { AddOptions, DrainOptions } from '@actorlog/library/cluster/broker-change-options'
+export type { Actors, StalledActor } from '@actorlog/cluster-api/cluster/actors'
+export type { AddOptions, DrainOptions } from '@actorlog/cluster-api/cluster/broker-change-options'
 export type {
   AddedBroker,
   BrokerProgress,
   RemovedBroker,
-} from '@actorlog/library/cluster/broker-changes'
-export type { DrainedBroker } from '@actorlog/library/cluster/broker-moves'
-export type { Chaos, Fault } from '@actorlog/library/cluster/chaos'
-export { Cluster } from '@actorlog/library/cluster/cluster'
-export type { ClusterOptions } from '@actorlog/library/cluster/cluster-options'
-export { ConnectedCluster } from '@actorlog/library/cluster/connected-cluster'
-export type { ClusterEvent } from '@actorlog/library/cluster/event-stream'
-export type { Until } from '@actorlog/library/cluster/until'
-export { codec, type RegistryCodecOptions } from '@actorlog/library/schemas/codec'
-export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
+} from '@actorlog/cluster-api/cluster/broker-changes'
+export type { DrainedBroker } from '@actorlog/cluster-api/cluster/broker-moves'
+export type { Chaos, Fault } from '@actorlog/cluster-api/cluster/chaos'
+export { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+export type { ClusterOptions } from '@actorlog/cluster-api/cluster/cluster-options'
+export { ConnectedCluster } from '@actorlog/cluster-api/cluster/connected-cluster'
+export type { ClusterEvent } from '@actorlog/cluster-api/cluster/event-stream'
+export type { Until } from '@actorlog/cluster-api/cluster/until'
+export { codec, type RegistryCodecOptions } from '@actorlog/cluster-api/schemas/codec'
+export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
+export type { HttpAccess } from '@actorlog/http-api/serve'
 export type { ResetOptions } from '@actorlog/operations/reset-options'

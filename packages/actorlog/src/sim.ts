@@ -17,6 +17,12 @@ export {
   SimulationError,
   sim,
   simTest,
-} from '@actorlog/library/sim/sim'
-export { program, type Span, type Subject, type Swarm, swarm } from '@actorlog/library/sim/subject'
+} from '@actorlog/cluster-api/sim/sim'
+export {
+  program,
+  type Span,
+  type Subject,
+  type Swarm,
+  swarm,
+} from '@actorlog/cluster-api/sim/subject'
 export type { ProgramContext } from '@actorlog/simulator'

@@ -238,7 +238,7 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
       started = runners
       void recordElections(cluster, programs)
       // Loaded now, so that the first fault is not late.
-      await Promise.all([createTopics(context, plan), import('@actorlog/live-chaos/live/injector')])
+      await Promise.all([createTopics(context, plan), import('@actorlog/fault-injector/injector')])
       const { services = [] } = plan
       await startFixedProxies(runners, services, signal, env)
       for (const [at, runner] of runners.entries()) {

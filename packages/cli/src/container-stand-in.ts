@@ -1,8 +1,8 @@
 // What the commands need of the package that stands in for containers. That package builds on the command line, so
 // the program passes it in.
 
+import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import type { FactsSource } from '@actorlog/cluster-history/facts/facts-source'
-import type { Cluster } from '@actorlog/library/cluster/cluster'
 import type { LogLine } from '@actorlog/telemetry'
 import type { Warn } from '@actorlog/user-io/warn'
 import type { ContainersResult } from './exec/container-outcomes.ts'

@@ -11,13 +11,16 @@ const SECTIONS: readonly (readonly [title: string, paths: RegExp])[] = [
   ['Consuming', /client\/src\/(consumer|share)\//],
   ['Administration', /client\/src\/admin\//],
   ['Errors and events of the client', /client\/src\/(errors|events)/],
-  ['Faults', /live-chaos\/|cluster\/chaos/],
+  ['Faults', /fault-injector\/|cluster\/chaos/],
   ["Inspecting the cluster's own actors", /inspection\/|cluster\/actors/],
   ['Actors', /^runtime\/src\/(?!inspection)|^packages\/(stateful-\w+|durable-actors|workflows)\//],
   ['Entities', /^packages\/entities\//],
   ['Processors', /^packages\/processors\//],
-  ['Tests', /library\/src\/test\/|^packages\/with-system\//],
-  ['Simulation', /library\/src\/sim\/|^packages\/(chaos|chaos-run|simulator|simulator-checkers)\//],
+  ['Tests', /cluster-api\/src\/test\/|^packages\/with-system\//],
+  [
+    'Simulation',
+    /cluster-api\/src\/sim\/|^packages\/(chaos|chaos-run|simulator|simulator-checkers)\//,
+  ],
 ]
 
 /** A longer signature loses the bodies of its object types, whose members are listed below it. */

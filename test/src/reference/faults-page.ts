@@ -2,7 +2,7 @@
 
 import { SURVIVABLE_ERRORS } from '@actorlog/chaos/faults'
 import { isApplicationFault } from '@actorlog/chaos-run/runner'
-import { catalogue, type KindInfo } from '@actorlog/live-chaos/live/catalogue'
+import { catalogue, type KindInfo } from '@actorlog/fault-injector/catalogue'
 
 const introduction = `# Faults
 

@@ -998,7 +998,7 @@ export function limitSections(): Section[] {
       rows: [
         [
           'Active faults',
-          count('packages/live-chaos/src/live/faults.ts', 'ACTIVE_MAX'),
+          count('packages/fault-injector/src/faults.ts', 'ACTIVE_MAX'),
           '`LIMIT_REACHED`',
         ],
         [
@@ -1146,7 +1146,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Racks',
-          `${count('packages/library/src/cluster/racks.ts', 'RACKS_MAX')}, with names of ${count('packages/library/src/cluster/racks.ts', 'NAME_LENGTH_MAX')} characters`,
+          `${count('packages/cluster-api/src/cluster/racks.ts', 'RACKS_MAX')}, with names of ${count('packages/cluster-api/src/cluster/racks.ts', 'NAME_LENGTH_MAX')} characters`,
           'Exit code 2',
         ],
         [

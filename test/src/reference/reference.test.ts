@@ -89,8 +89,15 @@ t.test("a processor's options stand under the name that users import", async (t)
 
 t.test('the page of errors has every code of our own', async (t) => {
   const folders = [
-    ...['actorlog', 'cli', 'container-stand-in', 'library', 'http-api', 'test-traces'],
-    ...['operations', 'cluster-history', 'listeners', 'user-io', 'live-chaos', 'chaos-run-live'],
+    ...['actorlog', 'cli', 'container-stand-in', 'cluster-api', 'http-api', 'test-traces'],
+    ...[
+      'operations',
+      'cluster-history',
+      'listeners',
+      'user-io',
+      'fault-injector',
+      'chaos-run-live',
+    ],
     ...[
       'stateful-system',
       'stateful-engine',

@@ -70,10 +70,10 @@ t.test('npm test has the three uses, the stored kinds and the dependency law', a
   const wanted = [
     'packages/cli/src/produce-consume',
     'packages/cli/src/first-chaos-run',
-    'packages/library/src/stateful/durable-actors/durable',
-    'packages/library/src/stateful/entities/entities',
-    'packages/library/src/stateful/processors/processor',
-    'packages/library/src/stateful/workflows/workflows',
+    'packages/cluster-api/src/stateful/durable-actors/durable',
+    'packages/cluster-api/src/stateful/entities/entities',
+    'packages/cluster-api/src/stateful/processors/processor',
+    'packages/cluster-api/src/stateful/workflows/workflows',
     'test/src/style/layers',
   ]
   t.same(

@@ -18,14 +18,14 @@ const LEVELS = [
   'storage raft metadata replication groups share-groups transactions access fault-effects runtime',
   'actors client',
   'broker chaos schema-registry stateful-engine',
-  'chaos-run live-chaos simulator-checkers durable-actors entities processors',
+  'chaos-run fault-injector simulator-checkers durable-actors entities processors',
   'workflows',
   'stateful-system',
   'chaos-run-live simulator console',
   'with-system user-io',
   'self-checks operations cluster-history listeners',
   'http-api',
-  'library test-traces',
+  'cluster-api test-traces',
   'cli',
   'container-stand-in',
   'actorlog',
@@ -43,11 +43,11 @@ const WORLD_ONLY = {
   why: 'faults see a World, not a broker: add what is missing to the World',
 }
 const NOTHING_LIVE = {
-  to: /^@actorlog\/(live-chaos|chaos-run-live|console)(\/|$)/,
+  to: /^@actorlog\/(fault-injector|chaos-run-live|console)(\/|$)/,
   why: 'it runs in virtual time or in a browser, where no cluster has real threads',
 }
 const ANY_KAFKA = {
-  to: /^@actorlog\/(broker|actors|schema-registry|chaos|chaos-run|live-chaos|simulator-checkers)(\/|$)/,
+  to: /^@actorlog\/(broker|actors|schema-registry|chaos|chaos-run|fault-injector|simulator-checkers)(\/|$)/,
   why: 'stateful programs work with any Kafka cluster: they know the client, not our broker',
 }
 

@@ -17,8 +17,8 @@ const UNSEEDED = [
 const ABOUT_CHANCE = [
   'packages/actorlog/src/copied-sources.slow.test.ts',
   'packages/io-node/src/sources/sources.slow.test.ts',
-  'packages/library/src/stateful/time-and-chance.test.ts',
-  'packages/library/src/stateful/workflows/workflow-mistakes.test.ts',
+  'packages/cluster-api/src/stateful/time-and-chance.test.ts',
+  'packages/cluster-api/src/stateful/workflows/workflow-mistakes.test.ts',
   'packages/simulator/src/hosted/fixtures/curious.ts',
   'packages/simulator/src/hosted/fixtures/orders-app.ts',
   'packages/workflows/src/function/globals.test.ts',

@@ -8,7 +8,7 @@ import {
   type BrokerProgress,
   movesOf,
   removeBroker,
-} from '@actorlog/library/cluster/broker-changes'
+} from '@actorlog/cluster-api/cluster/broker-changes'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { plural } from '@actorlog/user-io/text/plural'
 import type { Command } from 'commander'

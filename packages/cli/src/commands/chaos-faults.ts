@@ -2,7 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises'
 import { paramsText } from '@actorlog/console/faults'
-import type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
+import type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
 import {
   clockFaults,
   type DiskFaults,
@@ -10,7 +10,7 @@ import {
   type LinkFaults,
   linkFaults,
   respondFault,
-} from '@actorlog/live-chaos/live/short-forms'
+} from '@actorlog/fault-injector/short-forms'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { printable, shellExport } from '@actorlog/user-io/text/printable'
 import type { Command } from 'commander'
@@ -224,7 +224,7 @@ function kindsCommand(io: Io): Command {
   return withGlobals(made, { talks: false })
     .argument('[word]', 'only this kind or family')
     .action(async (word: string | undefined, options: Options) => {
-      const { catalogue, paramWords } = await import('@actorlog/live-chaos/live/catalogue')
+      const { catalogue, paramWords } = await import('@actorlog/fault-injector/catalogue')
       const kinds = catalogue().filter(({ id, kind, family }) =>
         [undefined, id, kind, family].includes(word),
       )

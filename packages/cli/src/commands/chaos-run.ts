@@ -4,9 +4,9 @@ import { existsSync, writeFileSync } from 'node:fs'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import type { ApplicationReport, RunStep } from '@actorlog/chaos-run'
 import type { RunCluster, RunClusterOptions } from '@actorlog/chaos-run-live/run-cluster'
+import { chosenKafkaVersion } from '@actorlog/cluster-api/cluster/choices'
+import type { ProvidedSchema } from '@actorlog/cluster-api/schemas/provide'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import { chosenKafkaVersion } from '@actorlog/library/cluster/choices'
-import type { ProvidedSchema } from '@actorlog/library/schemas/provide'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { printable, shellWord } from '@actorlog/user-io/text/printable'
 import type { Warn } from '@actorlog/user-io/warn'
@@ -451,7 +451,7 @@ async function startCluster(
     ...command
   } = options
   const { port, tls, sasl, saslPasswordFile } = flags
-  const { Cluster } = await import('@actorlog/library/cluster/cluster')
+  const { Cluster } = await import('@actorlog/cluster-api/cluster/cluster')
   const schemaRegistry =
     flags.schemaRegistry === true || options.schemas !== undefined || needsRegistry
   // The steps are timed for the default, and a printed command must find the same fault in any environment.

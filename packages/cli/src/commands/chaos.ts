@@ -1,7 +1,7 @@
 // `actorlog chaos`: injects faults into the running cluster, and heals them.
 
+import type { FaultInfo } from '@actorlog/fault-injector/fault'
 import { brokersOf, type ChaosVerb, chaosVerbs } from '@actorlog/http-api/control/verbs'
-import type { FaultInfo } from '@actorlog/live-chaos/live/fault'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'

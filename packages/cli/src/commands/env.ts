@@ -1,7 +1,7 @@
 // `actorlog env`: prints the variables that `exec` gives its command, for a cluster that is running.
 
 import { dirname, join } from 'node:path'
-import { addressVariables } from '@actorlog/library/cluster/address-variables'
+import { addressVariables } from '@actorlog/cluster-api/cluster/address-variables'
 import { CLIENT_VARIABLES, variablesOf } from '@actorlog/listeners/client-variables'
 import { runFolder } from '@actorlog/user-io/state-folder'
 import { jsonLine } from '@actorlog/user-io/text/json'

@@ -1,6 +1,6 @@
 // `actorlog exec`: a cluster that lives exactly as long as one command, or as the test fixture that holds its stdin.
 
-import type { Cluster } from '@actorlog/library/cluster/cluster'
+import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import { runnerLinesOf } from '@actorlog/test-traces/spans/runner-lines'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { plural } from '@actorlog/user-io/text/plural'

@@ -1,7 +1,7 @@
 // `actorlog schema serve`: our schema registry in front of any Kafka cluster, until Ctrl-C.
 
 import type { Client } from '@actorlog/client'
-import { listenFailure } from '@actorlog/library/schemas/listen-failure'
+import { listenFailure } from '@actorlog/cluster-api/schemas/listen-failure'
 import { isLoopback } from '@actorlog/listeners/addresses'
 import type { CallerOptions } from '@actorlog/schema-registry'
 import { jsonLine } from '@actorlog/user-io/text/json'

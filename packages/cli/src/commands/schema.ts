@@ -6,7 +6,7 @@ import {
   type GivenSchema,
   schemaIn,
   withVersions,
-} from '@actorlog/library/schemas/schema-file'
+} from '@actorlog/cluster-api/schemas/schema-file'
 import { mayBeOutage, outagesText } from '@actorlog/operations/unavailable'
 import { readableSchema } from '@actorlog/record-schemas'
 import {

@@ -1,6 +1,6 @@
 // `actorlog sim`: simulates thousands of clusters in virtual time, with faults; findings are shrunk and explained.
 
-import { chosenKafkaVersion, chosenTiming } from '@actorlog/library/cluster/choices'
+import { chosenKafkaVersion, chosenTiming } from '@actorlog/cluster-api/cluster/choices'
 import { shellWord } from '@actorlog/user-io/text/printable'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'

@@ -2,7 +2,7 @@
 // restarted if it crashes.
 
 import { dirname } from 'node:path'
-import { ownProgram } from '@actorlog/library/cluster-program'
+import { ownProgram } from '@actorlog/cluster-api/cluster-program'
 import { checkedName, shortPath } from '@actorlog/user-io/state-folder'
 import type { Warn } from '@actorlog/user-io/warn'
 import { type Command, Option } from 'commander'

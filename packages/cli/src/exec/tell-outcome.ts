@@ -1,6 +1,7 @@
 // Asks the brokers what the clients of `exec` have done, and prints the last lines.
 
 import { once } from 'node:events'
+import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import { avoidableWaitMs, idleBrokerWaitMs } from '@actorlog/cluster-history/facts/avoidable-waits'
 import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
 import { type Outcome, outcomeOf, sumOfOutcomes } from '@actorlog/cluster-history/facts/outcome'
@@ -17,7 +18,6 @@ import {
   type ShownHistory,
   sumOfHistories,
 } from '@actorlog/cluster-history/history/history-text'
-import type { Cluster } from '@actorlog/library/cluster/cluster'
 import type { OwnClient } from '@actorlog/listeners/own-client'
 import type { RunTest } from '@actorlog/test-traces/spans/run-test'
 import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'

@@ -3,9 +3,9 @@
 
 import { deepStrictEqual } from 'node:assert'
 import { Readable } from 'node:stream'
+import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import type { RecordView } from '@actorlog/console'
 import { decideWrite, editorOf, type Part, type RecordDraft } from '@actorlog/console/record-draft'
-import { Cluster } from '@actorlog/library/cluster/cluster'
 import { fromJson } from '@actorlog/operations/records/bytes-text'
 import * as fc from 'fast-check'
 import t from 'tap'

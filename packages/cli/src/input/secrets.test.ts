@@ -1,7 +1,7 @@
 // Passwords from files and from config providers, on the way to a broker or a client.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/library/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import { ConfigProviders } from '@actorlog/user-io/input/config-providers'
 import t, { containing } from 'tap'
 import { readClientProperties } from '../connection/properties-file.ts'

@@ -1,7 +1,7 @@
 // Gives the cluster of `exec` a name, by which other terminals list, reach and stop it.
 
+import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import { isProcessAlive, markProcess } from '@actorlog/io-node'
-import type { Cluster } from '@actorlog/library/cluster/cluster'
 import { checkedName } from '@actorlog/user-io/state-folder'
 import { systemErrorText } from '@actorlog/user-io/text/system-error'
 import type { Warn } from '@actorlog/user-io/warn'

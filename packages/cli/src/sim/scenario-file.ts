@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/chaos/scenario'
-import type { Subject } from '@actorlog/library/sim/subject'
+import type { Subject } from '@actorlog/cluster-api/sim/subject'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
 import {

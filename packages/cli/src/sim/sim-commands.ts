@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs'
 import type { ClusterPlan, Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { scenarioLines } from '@actorlog/chaos-run'
-import { type Hunt, type HuntOptions, hunt } from '@actorlog/library/sim/hunt'
+import { type Hunt, type HuntOptions, hunt } from '@actorlog/cluster-api/sim/hunt'
 import {
   excusedText,
   failureText,
@@ -13,8 +13,8 @@ import {
   otherFailuresText,
   spanLine,
   storyLines,
-} from '@actorlog/library/sim/hunt-text'
-import { plansOf, type Subject, swarm } from '@actorlog/library/sim/subject'
+} from '@actorlog/cluster-api/sim/hunt-text'
+import { plansOf, type Subject, swarm } from '@actorlog/cluster-api/sim/subject'
 import { parseRepro, type Repro, replayOf } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
 import { chosenKinds, wholeCatalogue } from '@actorlog/simulator/swarm'

@@ -5,7 +5,7 @@ import {
   limitOf,
   RETENTION_SETTINGS,
   retentionValue,
-} from '@actorlog/library/stored-data/retention'
+} from '@actorlog/cluster-api/stored-data/retention'
 import type { MeasuredTopic } from './contents.ts'
 
 type Settings = Record<string, string>

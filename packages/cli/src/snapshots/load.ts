@@ -11,7 +11,7 @@ import {
   type Producer,
   type RawRecord,
 } from '@actorlog/client'
-import { runningBrokers } from '@actorlog/library/cluster/cordon'
+import { runningBrokers } from '@actorlog/cluster-api/cluster/cordon'
 import { partitionName } from '@actorlog/operations/partitions/partition-name'
 import { unlessDeleted } from '@actorlog/operations/partitions/throttling'
 import { readBack } from '@actorlog/operations/read-back'

@@ -2,11 +2,11 @@
 // information to show to the user.
 
 import type { Cluster } from '@actorlog/broker'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
 import { ConsoleContext } from '@actorlog/http-api/console/context'
 import { serveControl } from '@actorlog/http-api/control/control-server'
 import { consoleUrlOf } from '@actorlog/http-api/control/http-server'
 import type { ControlContext } from '@actorlog/http-api/control/route'
-import type { OwnRegistry } from '@actorlog/library/schemas/own-registry'
 import { type RunFile, readRunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import { checkoutFolder } from '../project/project-folder.ts'
 import { shownListeners } from './access-lines.ts'
@@ -47,7 +47,7 @@ export async function announce(
   const stored = status?.warnings ?? []
   const hasId = 'node.id' in options.properties || 'broker.id' in options.properties
   const notes = hasId
-    ? (await import('@actorlog/library/cluster/node-id-warning')).nodeIdWarnings(
+    ? (await import('@actorlog/cluster-api/cluster/node-id-warning')).nodeIdWarnings(
         options.properties,
         cluster.brokers,
       )

@@ -238,7 +238,7 @@ export async function readConfigFile(
   const provided =
     schemas.length === 0
       ? undefined
-      : (await import('@actorlog/library/schemas/provide')).readProvidedSchemas(path, schemas)
+      : (await import('@actorlog/cluster-api/schemas/provide')).readProvidedSchemas(path, schemas)
   const texts = Object.entries({
     brokers,
     controllers,

@@ -2,10 +2,10 @@
 
 import { readFileSync } from 'node:fs'
 import { type ClusterOptions as BrokerOptions, syncProperties } from '@actorlog/broker'
+import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import type { SecuredOptions } from '@actorlog/cluster-api/cluster/listener-options'
 import { EXEC_CLIENT_ID, RUN_HISTORY } from '@actorlog/cluster-history/facts/own-clients'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import { Cluster } from '@actorlog/library/cluster/cluster'
-import type { SecuredOptions } from '@actorlog/library/cluster/listener-options'
 import type { LogLine } from '@actorlog/telemetry'
 import { checkoutFolder } from '../project/project-folder.ts'
 import { createAtStart } from './provision.ts'

@@ -4,7 +4,7 @@
 import type { StaticUser } from '@actorlog/access'
 import type { Cluster } from '@actorlog/broker'
 import type { Acl, Admin } from '@actorlog/client'
-import type { ProvidedSchema } from '@actorlog/library/schemas/provide'
+import type { ProvidedSchema } from '@actorlog/cluster-api/schemas/provide'
 import { ownConnection } from '@actorlog/listeners/own-client'
 import type { StartOptions } from './start-options.ts'
 

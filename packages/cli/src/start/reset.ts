@@ -2,9 +2,9 @@
 
 import { type Cluster, effectiveProperties } from '@actorlog/broker'
 import { type Admin, Client } from '@actorlog/client'
+import { resetCluster } from '@actorlog/cluster-api/cluster/reset'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
 import { RESET_CLIENT_ID } from '@actorlog/cluster-history/facts/own-clients'
-import { resetCluster } from '@actorlog/library/cluster/reset'
-import type { OwnRegistry } from '@actorlog/library/schemas/own-registry'
 import { ownConnection } from '@actorlog/listeners/own-client'
 import type { ResetOptions } from '@actorlog/operations/reset-options'
 import { createAtStart } from './provision.ts'

@@ -1,7 +1,7 @@
 // What a running cluster tells other commands about itself.
 
 import type { Cluster } from '@actorlog/broker'
-import type { OwnRegistry } from '@actorlog/library/schemas/own-registry'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
 import { ownConnection, ownProperties } from '@actorlog/listeners/own-client'
 import { version } from '@actorlog/user-io/version'
 import type { RunFile } from '../control/run-file.ts'

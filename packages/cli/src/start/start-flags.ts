@@ -1,9 +1,13 @@
 // Converts the flags of `start` to the options of a cluster, and validates them first.
 
 import { basename, resolve } from 'node:path'
-import { chosenKafkaVersion, chosenTiming, variableSource } from '@actorlog/library/cluster/choices'
-import { limitWarnings } from '@actorlog/library/cluster/limit-warnings'
-import { areRacks, RACKS_FORM } from '@actorlog/library/cluster/racks'
+import {
+  chosenKafkaVersion,
+  chosenTiming,
+  variableSource,
+} from '@actorlog/cluster-api/cluster/choices'
+import { limitWarnings } from '@actorlog/cluster-api/cluster/limit-warnings'
+import { areRacks, RACKS_FORM } from '@actorlog/cluster-api/cluster/racks'
 import { lengthFault, TOPIC_LENGTH_MAX } from '@actorlog/user-io/input/length'
 import { checkedName, dataFolder, homesIn } from '@actorlog/user-io/state-folder'
 import type { Warn } from '@actorlog/user-io/warn'

@@ -1,8 +1,8 @@
 // What `start` and `exec` make of their flags, variables and configuration file.
 
 import type { ListenerOptions } from '@actorlog/access'
+import type { DataRequest } from '@actorlog/cluster-api/stored-data/open-data'
 import type { KafkaVersion, Timing } from '@actorlog/config'
-import type { DataRequest } from '@actorlog/library/stored-data/open-data'
 import type { OwnClient } from '@actorlog/listeners/own-client'
 import type { Unapplied } from './image/block.ts'
 import type { Provision } from './provision.ts'

@@ -5,8 +5,12 @@ import type { RunningEngine } from '@actorlog/cli/container-stand-in'
 import { runCommand, stdinClosed } from '@actorlog/cli/exec/run-command'
 import type { Io } from '@actorlog/cli/io'
 import type { StartOptions } from '@actorlog/cli/start/start-options'
+import {
+  chosenKafkaVersion,
+  chosenTiming,
+  variableSource,
+} from '@actorlog/cluster-api/cluster/choices'
 import { serveFacts } from '@actorlog/http-api/control/control-server'
-import { chosenKafkaVersion, chosenTiming, variableSource } from '@actorlog/library/cluster/choices'
 import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'
 import { jsonLine } from '@actorlog/user-io/text/json'
 

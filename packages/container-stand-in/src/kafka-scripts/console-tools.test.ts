@@ -6,7 +6,7 @@ import { runAttended } from '@actorlog/cli/testing/command-in-process'
 import { CommandHome } from '@actorlog/cli/testing/command-line'
 import { startHeld } from '@actorlog/cli/testing/held-writes'
 import { Client } from '@actorlog/client'
-import { Cluster } from '@actorlog/library/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import t from 'tap'
 
 const RECORDS = 2_000

@@ -8,7 +8,7 @@ import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import { runAttended, runCommand } from '@actorlog/cli/testing/command-in-process'
 import { CommandHome } from '@actorlog/cli/testing/command-line'
-import { Cluster } from '@actorlog/library/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
 import t, { containing } from 'tap'
 import { temporaryScripts } from './script-files.ts'
 

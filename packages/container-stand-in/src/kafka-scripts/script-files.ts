@@ -4,7 +4,7 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import type { Io } from '@actorlog/cli/io'
-import { ownProgram } from '@actorlog/library/cluster-program'
+import { ownProgram } from '@actorlog/cluster-api/cluster-program'
 import type { Warn } from '@actorlog/user-io/warn'
 import { scriptTable } from './script-table.ts'
 

@@ -2,8 +2,8 @@
 // are validated and executed in one place.
 
 import type { Cluster } from '@actorlog/broker'
-import { faultsOf } from '@actorlog/live-chaos/live/faults'
-import { brokerFault, partitionFault } from '@actorlog/live-chaos/live/short-forms'
+import { faultsOf } from '@actorlog/fault-injector/faults'
+import { brokerFault, partitionFault } from '@actorlog/fault-injector/short-forms'
 import { plural } from '@actorlog/user-io/text/plural'
 
 /** Injects or heals faults. */

@@ -1,8 +1,8 @@
 // Scrapes a cluster. Groups and entities are read by a client that stays connected; the brokers report all else.
 
 import { Client, type GroupDescription } from '@actorlog/client'
+import { faultsOf } from '@actorlog/fault-injector/faults'
 import { ownConnection } from '@actorlog/listeners/own-client'
-import { faultsOf } from '@actorlog/live-chaos/live/faults'
 import { WHOLE_LAG } from '@actorlog/operations/groups/lag'
 import {
   describeEntityKind,

@@ -1,4 +1,4 @@
-// A handler that throws a `RefusalError` has not failed. Stored kinds are in `library/src/stateful/failures`.
+// A handler that throws a `RefusalError` has not failed. Stored kinds are in `cluster-api/src/stateful/failures`.
 
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'

@@ -1,4 +1,4 @@
-// The decision alone. Real threads block in `library/src/stateful/failures/blocked-threads.test.ts`.
+// The decision alone. Real threads block in `cluster-api/src/stateful/failures/blocked-threads.test.ts`.
 import t from 'tap'
 import type { Address } from '../api/address.ts'
 import type { ActorEvent } from '../api/events.ts'

@@ -110,7 +110,7 @@ export interface Supervised extends Supervision {
   readonly history: ApplicationHistory
 }
 
-/** Everything that `conduct` needs. `live-chaos` and `simulator` each have one. */
+/** Everything that `conduct` needs. `fault-injector` and `simulator` each have one. */
 export interface RunWorld extends ApplicationWorld, FaultWorld {
   /** The plan that the cluster was started for; the battery's has no faults yet. */
   readonly plan: Plan

@@ -1,7 +1,7 @@
 // The routes that inject, list and heal faults.
 
-import { type Fault, infoOf } from '@actorlog/live-chaos/live/fault'
-import { type Faults, faultsOf } from '@actorlog/live-chaos/live/faults'
+import { type Fault, infoOf } from '@actorlog/fault-injector/fault'
+import { type Faults, faultsOf } from '@actorlog/fault-injector/faults'
 import * as v from 'valibot'
 import { HttpError } from '../http-error.ts'
 import { type Route, route } from '../route.ts'
@@ -40,7 +40,7 @@ export const faultRoutes: readonly Route[] = [
       ),
     }),
     handle: async () => ({
-      kinds: (await import('@actorlog/live-chaos/live/catalogue')).catalogue(),
+      kinds: (await import('@actorlog/fault-injector/catalogue')).catalogue(),
     }),
   }),
   route({

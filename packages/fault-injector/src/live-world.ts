@@ -14,13 +14,13 @@ import {
 import { ActorlogError } from '@actorlog/client'
 import { FaultTimers } from '@actorlog/fault-effects'
 import type { RandomKey } from '@actorlog/runtime'
-import { registryOf } from '../live/registry-of.ts'
 import type { Aim } from './aim.ts'
 import type { FaultOptions } from './faults.ts'
 import { LiveAdmin } from './live-admin.ts'
 import { LiveProcesses, type Work } from './live-processes.ts'
 import { clientLink, LiveRules } from './live-rules.ts'
 import { LiveView } from './live-view.ts'
+import { registryOf } from './registry-of.ts'
 
 /** How often roles are looked up while a fault follows them. */
 const ROLES_MS = 200

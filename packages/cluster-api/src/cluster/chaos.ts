@@ -3,9 +3,8 @@
 import { inspect } from 'node:util'
 import type { Cluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
-import { builtInClassOf } from '@actorlog/io-interfaces'
-import type { Fault, FaultLimits, FaultSpec } from '@actorlog/live-chaos/live/fault'
-import { type FaultOptions, type Faults, faultsOf } from '@actorlog/live-chaos/live/faults'
+import type { Fault, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
+import { type FaultOptions, type Faults, faultsOf } from '@actorlog/fault-injector/faults'
 import {
   brokerFault,
   type ClockFaults,
@@ -18,9 +17,10 @@ import {
   partitionFault,
   type RespondOptions,
   respondFault,
-} from '@actorlog/live-chaos/live/short-forms'
+} from '@actorlog/fault-injector/short-forms'
+import { builtInClassOf } from '@actorlog/io-interfaces'
 
-export type { Fault } from '@actorlog/live-chaos/live/fault'
+export type { Fault } from '@actorlog/fault-injector/fault'
 
 /** A cluster on one thread has no more brokers. */
 const INDEX_MAX = 100

@@ -13,7 +13,7 @@ import {
   nodeDoors,
 } from '@actorlog/client'
 import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { faultsOf } from '@actorlog/live-chaos/live/faults'
+import { faultsOf } from '@actorlog/fault-injector/faults'
 import type { ResetOptions } from '@actorlog/operations/reset-options'
 import { keepingSchemaIds } from '../schemas/keep-ids.ts'
 import { emptyTopics } from './empty-topics.ts'
