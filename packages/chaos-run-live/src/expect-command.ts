@@ -11,11 +11,11 @@ import {
   mayAwaitShutdown,
   printedId,
 } from '@actorlog/chaos-run'
+import { shellWord } from '@actorlog/io-node/shell-word'
 import { outputTail, readLines } from './output-tail.ts'
 import { type Exit, ProcessGroup } from './process-group.ts'
 import { processSystem } from './process-system.ts'
 import { messageOf, type RunContext, slept } from './run-context.ts'
-import { shellWord } from './shell-word.ts'
 
 /** Enough to start a JVM and query a database; a check that hangs must not hold up the verdict. */
 const COMMAND_MS = 60_000

@@ -7,12 +7,12 @@ import {
   storedIds,
   storedTotal,
 } from '@actorlog/chaos-run/stores'
+import { shellWord } from '@actorlog/io-node/shell-word'
 import { Database } from './database/database.ts'
 import { execute } from './expect-command.ts'
 import type { CommandLine } from './process-system.ts'
 import { startReceiver } from './receiver.ts'
 import { messageOf, type RunContext, slept } from './run-context.ts'
-import { shellWord } from './shell-word.ts'
 
 /** A query of a local database takes a fraction of this, also on a busy machine. */
 const COMMAND_MS = 15_000

@@ -6,7 +6,6 @@ export { entity } from '@actorlog/entities/definition'
 export { listEntityIds } from '@actorlog/entities/tools/ids'
 export { processor } from '@actorlog/processors/definition'
 export { StateReader } from '@actorlog/processors/reading/state-reader'
-export { reportSystemMetrics } from '@actorlog/stateful-engine/cluster/system-metrics'
 export {
   accessOf,
   clientOf,
@@ -16,7 +15,6 @@ export {
 } from '@actorlog/stateful-engine/cluster/thread-client'
 export { Member } from '@actorlog/stateful-engine/engine/group/member'
 export { loadLmdb } from '@actorlog/stateful-engine/engine/store/disk'
-export { openFilesWarning } from '@actorlog/stateful-engine/engine/store/open-files'
 export { refOf } from '@actorlog/stateful-engine/messages/ref'
 export { prepareKind } from '@actorlog/stateful-engine/messages/topics'
 export { checkRun } from '@actorlog/stateful-engine/messages/workflow-tells'
@@ -25,3 +23,5 @@ export { workflowRefOf } from '@actorlog/workflows/ref'
 export { acceptWorkflow } from '@actorlog/workflows/tools/accept'
 export { checkWorkflow } from '@actorlog/workflows/tools/check'
 export { listWorkflowRuns, STATUSES } from '@actorlog/workflows/tools/stored-runs'
+export { openFilesWarning } from './open-files.ts'
+export { reportSystemMetrics } from './system-metrics.ts'

@@ -19,6 +19,7 @@ import {
   STATE,
   TIMER,
 } from '@actorlog/entities/store/records'
+import { latin1, textIn, utf8Of } from '@actorlog/io-node/byte-strings'
 import { BLOCKED, TIMERS } from '@actorlog/processors/records/windows'
 import { blockedRecordIn } from '@actorlog/processors/store/blocked-records'
 import { singleTimerArgs } from '@actorlog/processors/store/key-timers'
@@ -29,7 +30,6 @@ import {
   progressIn,
 } from '@actorlog/stateful-engine/engine/store/read-changelog'
 import { REASON } from '@actorlog/stateful-engine/handlers/dead-letters'
-import { latin1, textIn, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
 import { causesOf, isFinal } from '@actorlog/workflows/store/final-errors'
 import { workflowOfKind } from '@actorlog/workflows/store/kind'

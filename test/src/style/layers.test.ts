@@ -208,6 +208,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
     'definition',
   ],
   'stateful-system': [
+    'open-files.ts system-metrics.ts',
     'on-demand.ts program-groups.ts unfinished-work.ts',
     'system.ts definitions.ts',
     'index.ts',

@@ -1,7 +1,7 @@
 // `actorlog entity ids` and `delete`: finding the entities of a kind, and removing one.
 
-import { knownEntity } from '@actorlog/operations/known-entity'
-import { ENTITIES, ofKnown } from '@actorlog/operations/program-types'
+import { knownEntity } from '@actorlog/operations/programs/known-entity'
+import { ENTITIES, ofKnown } from '@actorlog/operations/programs/program-types'
 import { deleteEntity, listEntityIds } from '@actorlog/stateful-system'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { printable } from '@actorlog/user-io/text/printable'

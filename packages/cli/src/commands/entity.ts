@@ -1,8 +1,8 @@
 // `actorlog entity`: the kinds of entities on any cluster, who runs them, and the committed state of one entity.
 
-import { plainOf } from '@actorlog/operations/entity-values'
-import { knownEntity } from '@actorlog/operations/known-entity'
-import { ENTITIES } from '@actorlog/operations/program-types'
+import { plainOf } from '@actorlog/operations/programs/entity-values'
+import { knownEntity } from '@actorlog/operations/programs/known-entity'
+import { ENTITIES } from '@actorlog/operations/programs/program-types'
 import {
   describeEntityKind,
   type EntityDescription,

@@ -1,15 +1,11 @@
 // `actorlog generate`: files for other programs. Those for Prometheus are JSON, which it reads as YAML.
 
-import {
-  alertRules,
-  grafanaDashboard,
-  scrapeConfiguration,
-} from '@actorlog/http-api/metrics/monitoring-files'
 import type { Command } from 'commander'
 import { expectControl } from '../control/find-control.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'
+import { alertRules, grafanaDashboard, scrapeConfiguration } from '../monitoring-files.ts'
 import { warner } from '../output/warning.ts'
 import { completionCommand } from './completion.ts'
 

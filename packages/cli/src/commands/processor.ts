@@ -1,9 +1,9 @@
 // `actorlog processor`: the processors on any cluster, who runs them, what is blocked, and the state of a key.
 
-import { plainOf } from '@actorlog/operations/entity-values'
-import { knownKey } from '@actorlog/operations/known-entity'
-import { describeWhole, type WholeProcessor } from '@actorlog/operations/processor-figures'
-import { PROCESSORS } from '@actorlog/operations/program-types'
+import { plainOf } from '@actorlog/operations/programs/entity-values'
+import { knownKey } from '@actorlog/operations/programs/known-entity'
+import { describeWhole, type WholeProcessor } from '@actorlog/operations/programs/processor-figures'
+import { PROCESSORS } from '@actorlog/operations/programs/program-types'
 import type { ProcessorFigures } from '@actorlog/stateful-system'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { printable } from '@actorlog/user-io/text/printable'

@@ -1,8 +1,8 @@
 // What `actorlog entity` and `actorlog processor` have in common: their subcommands for failures, and their listing.
 
 import type { Client } from '@actorlog/client'
-import { ownersOf, timeText } from '@actorlog/operations/entity-values'
-import { ofKnown, type ProgramType } from '@actorlog/operations/program-types'
+import { ownersOf, timeText } from '@actorlog/operations/programs/entity-values'
+import { ofKnown, type ProgramType } from '@actorlog/operations/programs/program-types'
 import type { PartialAnswer } from '@actorlog/operations/unavailable'
 import type { PartitionOwner } from '@actorlog/stateful-system'
 import { jsonLine } from '@actorlog/user-io/text/json'

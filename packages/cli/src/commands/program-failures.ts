@@ -1,8 +1,8 @@
 // `dead-letters`, `retry` and `skip` of `actorlog entity` and `actorlog processor`: what has failed, and what a person
 // decides for it.
 
-import { callText, plainOf, timeText } from '@actorlog/operations/entity-values'
-import { ofKnown, type ProgramType } from '@actorlog/operations/program-types'
+import { callText, plainOf, timeText } from '@actorlog/operations/programs/entity-values'
+import { ofKnown, type ProgramType } from '@actorlog/operations/programs/program-types'
 import type { FailureChoice, Failures, SettledFailures } from '@actorlog/stateful-system'
 import { jsonLine } from '@actorlog/user-io/text/json'
 import { plural } from '@actorlog/user-io/text/plural'

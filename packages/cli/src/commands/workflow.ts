@@ -2,9 +2,13 @@
 
 import { parseJsonExactly } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
-import { plainOf } from '@actorlog/operations/entity-values'
-import { runsWithCounts } from '@actorlog/operations/run-counts'
-import { RUN_STATUSES, type RunAction, runRefusal } from '@actorlog/operations/workflow-values'
+import { plainOf } from '@actorlog/operations/programs/entity-values'
+import { runsWithCounts } from '@actorlog/operations/programs/run-counts'
+import {
+  RUN_STATUSES,
+  type RunAction,
+  runRefusal,
+} from '@actorlog/operations/programs/workflow-values'
 import {
   acceptDifferences,
   cancelWorkflowRun,

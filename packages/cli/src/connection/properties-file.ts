@@ -7,8 +7,8 @@ import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/co
 import type { HostPath } from '@actorlog/user-io/input/host-path'
 import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
 import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
-import { Environment } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
+import { Environment } from '../input/variables.ts'
 
 const OF_LIBRDKAFKA =
   /^\s*(sasl\.(username|password|mechanisms|oauthbearer\.(config|method|client\.(id|secret)))|ssl\.(ca|key|certificate)\.location|metadata\.broker\.list|enable\.ssl\.)/

@@ -1,9 +1,9 @@
 // Reads a password from a file, in the same way for every flag and setting that names one.
 
 import { readTextFile } from '@actorlog/user-io/input/text-file'
-import { namesVariable } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
 import { usageError } from '../command-error.ts'
+import { namesVariable } from './variables.ts'
 
 /** The first line that is not blank, without its line end. No message quotes it. */
 export function readPasswordFile(path: string, warn: Warn): string {

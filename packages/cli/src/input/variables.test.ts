@@ -2,13 +2,13 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseJaasFile } from '@actorlog/config'
-import { Environment } from '@actorlog/user-io/input/variables'
 import t from 'tap'
 import { readClientProperties } from '../connection/properties-file.ts'
 import { readSubject } from '../sim/scenario-file.ts'
 import { readConfigFile } from '../start/config-file.ts'
 import { readServerProperties } from '../start/server-properties.ts'
 import { readPasswordFile } from './password-file.ts'
+import { Environment } from './variables.ts'
 
 const env = { PW: 'a: #b,"$NO }', EMPTY: '', N: '3', ZEROS: '007', ON: 'true', TOPIC: 'orders' }
 const folder = t.testdir()

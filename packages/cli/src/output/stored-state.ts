@@ -1,6 +1,11 @@
 // The state and the timers of an entity, or of a processor's key, as text.
 
-import { callText, scheduleText, timeText, valueText } from '@actorlog/operations/entity-values'
+import {
+  callText,
+  scheduleText,
+  timeText,
+  valueText,
+} from '@actorlog/operations/programs/entity-values'
 import type { TimerDescription } from '@actorlog/stateful-system'
 import { printable, printableLines } from '@actorlog/user-io/text/printable'
 import { table } from './table.ts'

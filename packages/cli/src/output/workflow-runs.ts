@@ -1,7 +1,7 @@
 // Workflows and their runs as text. No line is cut to the terminal's width, as errors come last.
 
-import { timeText, valueText } from '@actorlog/operations/entity-values'
-import { RUN_STATUSES, stepName, waitingText } from '@actorlog/operations/workflow-values'
+import { timeText, valueText } from '@actorlog/operations/programs/entity-values'
+import { RUN_STATUSES, stepName, waitingText } from '@actorlog/operations/programs/workflow-values'
 import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
 import { printable } from '@actorlog/user-io/text/printable'
 import { table } from './table.ts'

@@ -7,14 +7,14 @@ import { readScenario, type Scenario, type ScenarioWorkload } from '@actorlog/ch
 import type { Subject } from '@actorlog/cluster-api/sim/subject'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
+import type { Warn } from '@actorlog/user-io/warn'
+import { CommandError } from '../command-error.ts'
+import { exitCodes } from '../exit-codes.ts'
 import {
   refusePasted,
   withMaskedPlaceholders,
   withoutYamlComments,
-} from '@actorlog/user-io/input/yaml-as-meant'
-import type { Warn } from '@actorlog/user-io/warn'
-import { CommandError } from '../command-error.ts'
-import { exitCodes } from '../exit-codes.ts'
+} from '../input/yaml-as-meant.ts'
 import { feedValues } from './feed-file.ts'
 import { scenarioFiller } from './scenario-variables.ts'
 

@@ -1,10 +1,10 @@
 // Fills in the variables of a scenario file. Commands are left to their shell, which also knows the variables that a
 // run sets, and records are test data, which may well look like a placeholder.
 
-import { Environment, namesVariable } from '@actorlog/user-io/input/variables'
-import { fillValues, joinLists } from '@actorlog/user-io/input/yaml-as-meant'
 import type { Warn } from '@actorlog/user-io/warn'
 import type { Document } from 'yaml'
+import { Environment, namesVariable } from '../input/variables.ts'
+import { fillValues, joinLists } from '../input/yaml-as-meant.ts'
 import type { Io } from '../io.ts'
 
 const COMMAND = /^(applications|expect)\/(command|reset)$|\/stored$/

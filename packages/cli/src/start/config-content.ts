@@ -6,9 +6,9 @@ import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
 import { type WithoutComments, withoutSlashComments } from '@actorlog/user-io/input/comments'
 import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
 import { readTextFile } from '@actorlog/user-io/input/text-file'
-import { Environment, namesVariable } from '@actorlog/user-io/input/variables'
 import type { Warn } from '@actorlog/user-io/warn'
 import { usageError } from '../command-error.ts'
+import { Environment, namesVariable } from '../input/variables.ts'
 import type { Io } from '../io.ts'
 import { isModule } from './config-file-path.ts'
 
@@ -56,7 +56,7 @@ export async function contentOf(
   // JSON is YAML too, and this parser tells the line without quoting it.
   const { LineCounter, parseDocument, visit } = await import('yaml')
   const { fillValues, joinLists, refusePasted, withMaskedPlaceholders, withoutYamlComments } =
-    await import('@actorlog/user-io/input/yaml-as-meant')
+    await import('../input/yaml-as-meant.ts')
   const source = sourceOf(path, withoutYamlComments)
   refusePasted(path, source)
   const lineCounter = new LineCounter()

@@ -2,6 +2,7 @@
 //
 //   waiting for the kind's route ──▶ sent ──▶ stored (a tell is done) ──▶ replied
 import { ActorlogError, type Client, onAbort, type Producer, withTopicId } from '@actorlog/client'
+import { latin1, recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
 import {
   ActorError,
   type ActorOutcome,
@@ -21,7 +22,6 @@ import {
 import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
 import { discard } from '@actorlog/stateful-engine/cluster/transactions'
 import { receiveReplies } from '@actorlog/stateful-engine/engine/commit/local-replies'
-import { Blockers, NOTICE_PREFIX } from '@actorlog/stateful-engine/messages/blockers'
 import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
 import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '@actorlog/stateful-engine/messages/limits'
 import { callStart } from '@actorlog/stateful-engine/messages/operations'
@@ -35,7 +35,7 @@ import {
   prepareForCalls,
   prepareKind,
 } from '@actorlog/stateful-engine/messages/topics'
-import { latin1, recordPartOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
+import { Blockers, NOTICE_PREFIX } from '../store/blockers.ts'
 import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 
 /** A call that is encoded, so that its arguments can no longer change. */

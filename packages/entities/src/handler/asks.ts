@@ -1,6 +1,7 @@
 // The asks of one attempt. Each has the same idempotency key whenever the handler runs again (`ask-numbers.ts`), and
 // is not sent at all if the message's log has its answer (`ask-log.ts`).
 
+import { hashOf, utf8Of } from '@actorlog/io-node/byte-strings'
 import { invalid, isRefusal } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
@@ -24,7 +25,6 @@ import { askLogIn, decodeOutcome, isFailure } from '@actorlog/stateful-engine/me
 import type { Target } from '@actorlog/stateful-engine/messages/ref'
 import { checkArguments } from '@actorlog/stateful-engine/messages/tells'
 import type { Kind } from '@actorlog/stateful-engine/messages/topics'
-import { hashOf, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue, encodeValue, fingerprintOf } from '@actorlog/stateful-engine/state/values'
 import { Caller, type Request } from '../calls/caller.ts'
 import type { Lineages } from '../mailbox/lineages.ts'

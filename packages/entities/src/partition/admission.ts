@@ -1,4 +1,6 @@
 // Decides about a record of the inbox: a message goes into its entity's mailbox, or is answered or refused at once.
+
+import { latin1, textIn } from '@actorlog/io-node/byte-strings'
 import { ActorError, invalid } from '@actorlog/runtime/actors'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { traceIn } from '@actorlog/stateful-engine/cluster/tracing'
@@ -20,7 +22,6 @@ import {
 } from '@actorlog/stateful-engine/messages/limits'
 import { errorOutcome } from '@actorlog/stateful-engine/messages/outcomes'
 import { partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { latin1, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Lineages } from '../mailbox/lineages.ts'

@@ -1,20 +1,16 @@
 // Tells others that a message blocks its entity: the system's listeners, and the askers that wait behind it.
+
+import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import {
-  type Blocker,
-  commandFor,
-  NOTICE_PREFIX,
-  sentenceOf,
-} from '@actorlog/stateful-engine/messages/blockers'
 import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
 import { WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
-import { recordPartOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { SpilledMail } from '../mailbox/spilled-mail.ts'
+import { type Blocker, commandFor, NOTICE_PREFIX, sentenceOf } from '../store/blockers.ts'
 import type { Hold } from '../store/records.ts'
 
 /** What the reports use. */

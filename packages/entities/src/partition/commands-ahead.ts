@@ -3,8 +3,8 @@
 import { ActorlogError } from '@actorlog/client'
 import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
 import type { Command } from '@actorlog/stateful-engine/messages/envelopes'
-import { type FoundCommand, readCommands } from '@actorlog/stateful-engine/messages/inbox-commands'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
+import { type FoundCommand, readCommands } from '../store/inbox-commands.ts'
 
 /** A search that has ended. */
 interface Search {

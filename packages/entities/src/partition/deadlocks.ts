@@ -2,6 +2,8 @@
 // of the entity that it waits for. Each receiver checks that the ask which the probe has followed is still unanswered.
 // If the probe comes back to the waiting ask itself, that is refused. The ask that closes a circle finds it.
 // An ask that has lost a `Promise.race` is still open, so its handler counts as waiting for it.
+
+import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError } from '@actorlog/runtime/actors'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
 import {
@@ -11,7 +13,6 @@ import {
   type Probe,
 } from '@actorlog/stateful-engine/messages/envelopes'
 import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { recordPartOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
 

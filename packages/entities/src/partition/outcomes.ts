@@ -1,4 +1,6 @@
 // The ends of messages that leave the partition: replies and dead letters.
+
+import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, isRefusal, messageOf } from '@actorlog/runtime/actors'
 import type { Reply, Task } from '@actorlog/stateful-engine/engine/program/program'
 import {
@@ -9,7 +11,6 @@ import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/env
 import { ID_BYTES_MAX, VALUE_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
 import { errorOutcome, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
 import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { recordPartOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import { type Mail, passedAskLog } from '../mailbox/mail.ts'
 import { type Idempotency, keyedCallOf } from '../store/idempotency.ts'

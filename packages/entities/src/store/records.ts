@@ -15,13 +15,14 @@
 //   p:<producer id>             which of its records were taken from the inbox (`taken-batches.ts`)
 //
 // Numbers in keys have 14 hexadecimal digits, so that they sort.
+
+import { textIn, utf8Of } from '@actorlog/io-node/byte-strings'
 import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
 import type { HoldReason } from '@actorlog/stateful-engine/handlers/holds'
 import type { AskLog } from '@actorlog/stateful-engine/messages/ask-log'
 import type { MadeAsk } from '@actorlog/stateful-engine/messages/ask-numbers'
 import type { Lineage } from '@actorlog/stateful-engine/messages/lineage'
 import type { LineageProgress } from '@actorlog/stateful-engine/messages/lineage-progress'
-import { textIn, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
 
 /** A timer that is due. Only in a parked message. */

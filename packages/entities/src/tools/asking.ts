@@ -1,5 +1,6 @@
 // A message from a tool, which has a client but neither a system nor the kind's code.
 import type { CallOptions, Client } from '@actorlog/client'
+import { latin1, recordPartOf } from '@actorlog/io-node/byte-strings'
 import { plainTopic } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
 import { DELETION, type Invocation } from '@actorlog/stateful-engine/messages/envelopes'
@@ -10,7 +11,6 @@ import {
   redactedError,
 } from '@actorlog/stateful-engine/messages/outcomes'
 import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { latin1, recordPartOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
 import { partitionCount } from './reading.ts'

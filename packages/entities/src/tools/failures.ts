@@ -1,6 +1,7 @@
 // Where tools find the messages of a kind that have failed, and how they tell its entities to retry or skip them.
 
 import type { Client, PartialOptions, TopicPartition } from '@actorlog/client'
+import { latin1, recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { traceIn } from '@actorlog/stateful-engine/cluster/tracing'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
@@ -14,9 +15,7 @@ import {
   encodeCommand,
   invocationIn,
 } from '@actorlog/stateful-engine/messages/envelopes'
-import { readCommands } from '@actorlog/stateful-engine/messages/inbox-commands'
 import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { latin1, recordPartOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
 import { availablePartitions } from '@actorlog/stateful-engine/tools/availability'
 import {
@@ -24,6 +23,7 @@ import {
   type FailureSource,
   FailureTools,
 } from '@actorlog/stateful-engine/tools/failures'
+import { readCommands } from '../store/inbox-commands.ts'
 import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
 import { partitionCount } from './reading.ts'
 

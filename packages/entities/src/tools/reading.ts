@@ -1,5 +1,6 @@
 // What is committed of entities, for tools. It needs neither their code nor a process that runs them.
 import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
+import { textIn } from '@actorlog/io-node/byte-strings'
 import { describeGivenTopic } from '@actorlog/stateful-engine/cluster/topics'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
 import {
@@ -8,7 +9,6 @@ import {
 } from '@actorlog/stateful-engine/engine/store/read-changelog'
 import { checkName, ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
 import { kindOfInbox, namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
 import { storedShape } from '@actorlog/stateful-engine/state/versions'
 import { lookUpOptions } from '@actorlog/stateful-engine/tools/availability'

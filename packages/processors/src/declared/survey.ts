@@ -1,7 +1,6 @@
 // Finds the processors before a declared input: each named processor names its own writers.
 import { type Client, userDataOf } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
-import { SharedAnswers } from '@actorlog/stateful-engine/cluster/shared-answers'
 import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
 import { namesOf, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
 import { isRefusal, POLL_MS } from '../groups/upstream-group.ts'
@@ -12,6 +11,7 @@ import {
   mergeDeclarations,
 } from '../records/declaration.ts'
 import { decodeFrontier } from '../records/origin.ts'
+import { SharedAnswers } from '../records/shared-answers.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { Stage } from './stages.ts'
 

@@ -1,5 +1,6 @@
 // Calls a processor's functions with the states of a key: in each window of a record, when one closes, and for a timer.
 
+import { bytesOf } from '@actorlog/io-node/byte-strings'
 import {
   ActorError,
   type Contents,
@@ -9,8 +10,6 @@ import {
   UnreceivedStates,
 } from '@actorlog/runtime/actors'
 import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
-import { guarded } from '@actorlog/stateful-engine/state/guarded-call'
 import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
 import { type DecodedRecord, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
@@ -27,6 +26,7 @@ import {
 import type { ProcessorSettings } from '../settings.ts'
 import type { KeyedState } from '../store/keyed-state.ts'
 import { lateHeaders, prepareForDeadLetter } from './dead-letters.ts'
+import { guarded } from './guarded-call.ts'
 import { closeJoined, firstUnmatched, joinRecord } from './join.ts'
 import type { ContextHost, StepContext } from './step-context.ts'
 

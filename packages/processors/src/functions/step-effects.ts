@@ -15,13 +15,13 @@ import {
   type RecordPart,
   sizeOfPart,
 } from '@actorlog/client'
+import { hashOf } from '@actorlog/io-node/byte-strings'
 import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
 import { BATCH_HEADER_BYTES, Destinations } from '@actorlog/stateful-engine/handlers/destinations'
 import { Outputs } from '@actorlog/stateful-engine/handlers/outputs'
 import type { Lineage } from '@actorlog/stateful-engine/messages/lineage'
 import type { Told } from '@actorlog/stateful-engine/messages/tells'
-import { hashOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { CLOSED, encodeOrigin, ORIGIN, type Origin } from '../records/origin.ts'
 import { expiresSoon, isTimeHeader, ORIGINAL_TIMESTAMP } from '../records/original-timestamp.ts'
 import type { Queue, Step } from '../records/steps.ts'

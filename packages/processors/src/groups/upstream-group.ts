@@ -1,7 +1,6 @@
 // Asks the brokers how far another processor has come. Its group's offsets say so, also while no process runs it.
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { SharedAnswers } from '@actorlog/stateful-engine/cluster/shared-answers'
 import { isFirst, warn } from '@actorlog/stateful-engine/cluster/thread-client'
 import { findTopic, partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
@@ -10,6 +9,7 @@ import {
   type LineageProgress,
 } from '@actorlog/stateful-engine/messages/lineage-progress'
 import { decodeFrontier, type Frontier } from '../records/origin.ts'
+import { SharedAnswers } from '../records/shared-answers.ts'
 import { sourceName } from '../records/watermark.ts'
 
 /** The offsets of a processor, or of a kind of entity. */

@@ -1,7 +1,7 @@
 // How the usual Kafka clients choose the partition of a key. Pure.
 import { crc32 } from 'node:zlib'
 import { partitionOfKey } from '@actorlog/bytes'
-import { hashOf, latin1 } from '@actorlog/stateful-engine/state/byte-strings'
+import { hashOf, latin1 } from '@actorlog/io-node/byte-strings'
 
 /** A way to place keys. */
 export interface Partitioner {

@@ -2,8 +2,8 @@
 // JSON `null` that was meant as a tombstone.
 import { inspect } from 'node:util'
 import { type AnyTopic, type Client, encodeToText, textDecoderOf } from '@actorlog/client'
+import { latin1, utf8Of } from '@actorlog/io-node/byte-strings'
 import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import { latin1, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { shownBytes } from './key-conflicts.ts'
 import { Sampler } from './sampler.ts'
 

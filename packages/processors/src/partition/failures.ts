@@ -1,5 +1,6 @@
 // What becomes of a step that fails: the error that names its key, and its dead letter.
 import { ActorlogError, checkedRecord, type RawRecord as RawOutput } from '@actorlog/client'
+import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, codeOf, isRefusal, messageOf } from '@actorlog/runtime/actors'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
 import {
@@ -9,7 +10,6 @@ import {
 import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
 import type { FailedAttempt } from '@actorlog/stateful-engine/handlers/retry'
 import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
-import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'

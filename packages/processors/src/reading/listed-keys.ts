@@ -1,6 +1,7 @@
 // The keys of `states`: decodes the stored ones, and compares them with a prefix.
+
+import { bytesOf, latin1, utf8Of } from '@actorlog/io-node/byte-strings'
 import { invalid, messageOf } from '@actorlog/runtime/actors'
-import { bytesOf, latin1, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { shownBytes } from '../keys/key-conflicts.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import type { ProcessorSettings } from '../settings.ts'

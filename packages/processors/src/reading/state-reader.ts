@@ -1,6 +1,7 @@
 // `get` and `states`: read committed states from the changelog, so that no process has to run the processor or answer.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
+import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
 import { checkInteger, checkKeys, invalid, messageOf, type Thread } from '@actorlog/runtime/actors'
 import { clientOf } from '@actorlog/stateful-engine/cluster/thread-client'
 import {
@@ -9,7 +10,6 @@ import {
   type TopicIdentity,
 } from '@actorlog/stateful-engine/cluster/topics'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { bytesOf, latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 import type { CurrentShape } from '@actorlog/stateful-engine/state/versions'
 import { keyText } from '../records/repartition-record.ts'
 import { parseSlot } from '../records/windows.ts'

@@ -1,6 +1,6 @@
 // The keys of a processor as tools show and take them. Tools have no codecs, and two keys must not look alike. Pure.
 import { isUtf8 } from 'node:buffer'
-import { bytesOf, hashOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
+import { bytesOf, hashOf, textIn } from '@actorlog/io-node/byte-strings'
 import { keyIn } from './repartition-record.ts'
 
 /** In a dead letter: the label of its key from `keyBy`. */

@@ -1,7 +1,7 @@
 // The key of a step as a person reads it, in events, errors, spans and the view of a system. Pure.
 import { inspect } from 'node:util'
 import { type AnyTopic, decodeKey } from '@actorlog/client'
-import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
+import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { inputNamed } from './decoding.ts'
 import { KEY_HEADER, keyLabel, textOf } from './key-labels.ts'
 import type { Step } from './steps.ts'

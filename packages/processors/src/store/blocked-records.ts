@@ -1,9 +1,9 @@
 // The records that were taken from an input and wait for their key. They are in the store, so they move with it.
 import { shortLivedCopy } from '@actorlog/bytes'
 import { FetchedRecord, RecordHeaders } from '@actorlog/client'
+import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { bytesOf, latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
 import type { Queue, RecordStep } from '../records/steps.ts'

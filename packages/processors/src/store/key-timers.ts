@@ -1,5 +1,6 @@
 // The timers of each key, and when its state expires. They are stored beside the state, and are rolled back with it.
 
+import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { checkNoHiddenData, invalid } from '@actorlog/runtime/actors'
 import type { Store } from '@actorlog/stateful-engine/engine/program/program'
 import { DueKeys } from '@actorlog/stateful-engine/handlers/due-keys'
@@ -8,7 +9,6 @@ import {
   skippedMs,
   type TimerRequest,
 } from '@actorlog/stateful-engine/handlers/timers'
-import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
 import type { TimerStep } from '../records/steps.ts'

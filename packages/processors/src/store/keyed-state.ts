@@ -1,8 +1,9 @@
 // The states of one partition of a processor, by key and window. The store has them serialized; those in use are
 // objects until the next `flush`.
+
+import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
 import type { Store, Stored } from '@actorlog/stateful-engine/engine/program/program'
 import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { bytesOf, latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 import { ownState } from '@actorlog/stateful-engine/state/constants'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { currentShape, type GuardedShape } from '@actorlog/stateful-engine/state/initial-state'

@@ -5,12 +5,12 @@
 // An order names one failure, and does nothing once that has passed. So every owner can read all orders again.
 import { type Client, readUpTo } from '@actorlog/client'
 import { processorNames } from '@actorlog/client/library-topics'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import { codeOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '@actorlog/stateful-engine/cluster/own-topics'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { SMALL_COMPACTED_SEGMENTS } from '@actorlog/stateful-engine/cluster/topic-needs'
 import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
-import { latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 
 /** For the `FailingStep` with this sequence. */
 export interface UnblockOrder {

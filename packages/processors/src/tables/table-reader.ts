@@ -1,11 +1,11 @@
 // A task's copy of a table: takes the records of all partitions of its topic, so that any key can be looked up.
 
 import { bytesToDecode, encodeToText, FetchedRecord, textDecoderOf } from '@actorlog/client'
+import { bytesOf, isAscii, latin1, utf8Of } from '@actorlog/io-node/byte-strings'
 import { invalid, messageOf } from '@actorlog/runtime/actors'
 import { describeSettings } from '@actorlog/stateful-engine/cluster/own-topics'
 import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
 import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { bytesOf, isAscii, latin1, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { TableCheck } from '../keys/table-check.ts'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { eventTimeOf, prepareDecode } from '../records/decoding.ts'

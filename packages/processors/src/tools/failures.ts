@@ -1,6 +1,7 @@
 // Where tools find the blocked keys and dead letters of a processor, and how they have them retried or skipped.
 import type { Client, PartialOptions } from '@actorlog/client'
 import { processorNames } from '@actorlog/client/library-topics'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import { findTopic, type TopicIdentity } from '@actorlog/stateful-engine/cluster/topics'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
@@ -9,7 +10,6 @@ import {
   type PartitionRead,
   readPartitions,
 } from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { latin1 } from '@actorlog/stateful-engine/state/byte-strings'
 import { availablePartitions } from '@actorlog/stateful-engine/tools/availability'
 import { type BlockedMessage, FailureTools } from '@actorlog/stateful-engine/tools/failures'
 import { readProgresses } from '@actorlog/stateful-engine/tools/stored-progress'

@@ -1,5 +1,6 @@
 // What is committed of one key of a processor, for tools.
 import type { CallOptions, Client } from '@actorlog/client'
+import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { checkInteger, invalid } from '@actorlog/runtime/actors'
 import { partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
@@ -12,7 +13,6 @@ import {
   type PartitionRead,
   readPartitions,
 } from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { bytesOf } from '@actorlog/stateful-engine/state/byte-strings'
 import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
 import { decodeValue } from '@actorlog/stateful-engine/state/values'
 import { storedShape } from '@actorlog/stateful-engine/state/versions'

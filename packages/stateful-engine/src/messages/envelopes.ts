@@ -1,6 +1,6 @@
 // The records of a kind's inbox. The key is the entity's id, and the value an Invocation, a Probe, a Deadlock or a
 // Command, encoded by `state/values.ts`. Trace context is in headers. Pure.
-import { latin1 } from '../state/byte-strings.ts'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import { decodeValue, encodeValue } from '../state/values.ts'
 import { type AskLog, isAskLog } from './ask-log.ts'
 import type { Lineage } from './lineage.ts'

@@ -1,8 +1,8 @@
 // A tell that is part of a transaction: from a handler, or from the step of a processor. Pure.
 import type { RawRecord as RawOutput } from '@actorlog/client'
+import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, checkNoHiddenData } from '@actorlog/runtime/actors'
 import type { TraceHeaders } from '../cluster/tracing.ts'
-import { recordPartOf } from '../state/byte-strings.ts'
 import { HEADER } from '../state/value-format.ts'
 import { encodeValue } from '../state/values.ts'
 import type { Invocation } from './envelopes.ts'

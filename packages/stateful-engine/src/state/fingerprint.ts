@@ -1,10 +1,11 @@
 // A hash that is the same for equal values: whatever the order of their fields or of the entries of a Map or Set, and
 // whether they share a part or hold copies of it. Its results are stored, so it cannot change. Pure.
+
+import { hashOf, latin1 } from '@actorlog/io-node/byte-strings'
 import { pairsOf, type RecordHeaders } from '@actorlog/io-node/record-headers'
 import { partsOfTemporal } from '@actorlog/io-node/temporal-values'
 import { isBareError, kindOf } from '@actorlog/io-node/value-kinds'
 import { partsOfError } from '@actorlog/runtime/actors'
-import { hashOf, latin1 } from './byte-strings.ts'
 import { storedErrorOf } from './serialize-value.ts'
 
 /** What is nested deeper is left out, so that the result does not depend on the size of the stack. */

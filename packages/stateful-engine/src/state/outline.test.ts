@@ -1,4 +1,5 @@
 // An outline tells states apart as their encodings do.
+
 import * as fc from 'fast-check'
 import t from 'tap'
 import { Outline } from './outline.ts'

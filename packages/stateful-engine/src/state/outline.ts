@@ -1,8 +1,8 @@
 // Tells whether a state has changed, at a fraction of the cost of encoding it. Pure.
 
 import { types } from 'node:util'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import { kindOf } from '@actorlog/io-node/value-kinds'
-import { latin1 } from './byte-strings.ts'
 import { serializeValue } from './serialize-value.ts'
 
 /** No state holds a symbol, so no part of one is taken for a mark. */

@@ -1,8 +1,8 @@
 // The hash with which release 0.2.0 has stored the arguments of an ask.
 import { serialize } from 'node:v8'
+import { hashOf, latin1 } from '@actorlog/io-node/byte-strings'
 import { serialize as stored } from '@actorlog/runtime/actors'
 import t from 'tap'
-import { hashOf, latin1 } from './byte-strings.ts'
 import { fingerprintOf } from './values.ts'
 
 t.test('the legacy hash of arguments does not depend on how V8 holds their list', async (t) => {

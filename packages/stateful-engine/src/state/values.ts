@@ -1,8 +1,9 @@
 // Arguments, results and states as byte strings: JSON where that loses nothing, since it is several times faster and
 // any consumer can read it; otherwise the format of `state/value-format.ts`. Pure.
+
+import { bytesOf, hashOf, latin1, textIn, utf8Of } from '@actorlog/io-node/byte-strings'
 import { storedLossOf } from '@actorlog/io-node/stored-losses'
 import { deserialize, serialize } from '@actorlog/runtime/actors'
-import { bytesOf, hashOf, latin1, textIn, utf8Of } from './byte-strings.ts'
 import { deserializeValue } from './deserialize-value.ts'
 import { canonicalHash } from './fingerprint.ts'
 import { serializeChecking, serializeValue } from './serialize-value.ts'

@@ -17,6 +17,7 @@ import {
 } from '@actorlog/client'
 import { doneLettersOf } from '@actorlog/client/library-topics'
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import { codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
 import { checkOwnTopic } from '../cluster/own-topics.ts'
 import type { RawRecord } from '../cluster/plain-bytes.ts'
@@ -25,7 +26,6 @@ import { SMALL_COMPACTED_SEGMENTS } from '../cluster/topic-needs.ts'
 import { findTopic, onceKnown, partitionsOf, type TopicIdentity } from '../cluster/topics.ts'
 import { discard, transact } from '../cluster/transactions.ts'
 import type { Command } from '../messages/envelopes.ts'
-import { latin1 } from '../state/byte-strings.ts'
 
 /** A message that an entity has given up, or a step that a processor has. */
 export interface DeadLetter {

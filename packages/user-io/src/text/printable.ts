@@ -1,7 +1,7 @@
 // Keeps text from clients and files from acting on a terminal: a group id may contain any character.
 import { escaped, withEscapes } from '@actorlog/console/escapes'
 
-export { isPowerShell, shellExport, shellWord } from '@actorlog/chaos-run-live/shell-word'
+export { isPowerShell, shellExport, shellWord } from '@actorlog/io-node/shell-word'
 
 /** The control characters, line separators and marks that reorder text, which `JSON.stringify` leaves as they are. */
 const UNSAFE_IN_JSON = /[\u007f-\u009f\u061c\u200e\u200f\u2028\u2029\u202a-\u202e\u2066-\u2069]/g

@@ -8,6 +8,7 @@ import type {
 import type { HandlerCall } from '@actorlog/entities/handler/handler-call'
 import { stateKey } from '@actorlog/entities/store/records'
 import { firstDelayMs } from '@actorlog/entities/store/ticks'
+import { recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
 import { withoutCredentials } from '@actorlog/io-node/credentials'
 import {
   ActorError,
@@ -23,7 +24,6 @@ import { type Acceptance, labelOf } from '@actorlog/stateful-engine/messages/env
 import { resultOutcome, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
 import { inboxRecordOf } from '@actorlog/stateful-engine/messages/tells'
 import { partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { recordPartOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
 import { Changes, CONTINUATION, EXPIRY, type RunInput } from '../decisions/changes.ts'
 import { answerParent } from '../decisions/children.ts'

@@ -3,7 +3,7 @@
 //
 // A run's own key stands for one difference of one entry, with the value that the new code has. The old code goes on
 // until the deployment, so a partition also has later keys: each stands for the same difference in any of its runs.
-import { hashOf, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
+import { hashOf, utf8Of } from '@actorlog/io-node/byte-strings'
 import type { Changes } from '../decisions/changes.ts'
 import { keyOf as hexKeyOf } from '../function/calls.ts'
 import { LATER_KEYS, type LaterKeys } from '../store/records.ts'

@@ -3,7 +3,7 @@
 //
 // An added send has no result. The replay skips it, and so sees how the function goes on without it. A skipped
 // send takes no number, so the stored sends of its name keep theirs.
-import { hashOf, utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
+import { hashOf, utf8Of } from '@actorlog/io-node/byte-strings'
 import { type Call, callId, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import { CALLS_MAX } from '../store/limits.ts'

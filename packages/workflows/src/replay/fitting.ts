@@ -1,7 +1,8 @@
 // Decides whether code fits a run. A run's partition and the check of a release both ask here, so they agree.
+
+import { hashOf } from '@actorlog/io-node/byte-strings'
 import { invalid } from '@actorlog/runtime/actors'
 import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { hashOf } from '@actorlog/stateful-engine/state/byte-strings'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'

@@ -1,9 +1,9 @@
 // The text of a value that has left a run, so that a difference can show both values. Only digests decide whether
 // values differ. Pure.
 
+import { textIn } from '@actorlog/io-node/byte-strings'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import { inspectValue } from '@actorlog/io-node/inspect-values'
-import { textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
 import { HEADER } from '@actorlog/stateful-engine/state/value-format'
 import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'

@@ -20,10 +20,10 @@
 //   a:                      the LaterKeys of the partition
 
 import { numberedKey } from '@actorlog/entities/store/records'
+import { utf8Of } from '@actorlog/io-node/byte-strings'
 import { ActorError, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
 import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outcomes'
 import { RESULT_BYTES_MAX } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { utf8Of } from '@actorlog/stateful-engine/state/byte-strings'
 import { encodeValue } from '@actorlog/stateful-engine/state/values'
 import { isFinal, withFinality } from './final-errors.ts'
 

@@ -2,9 +2,9 @@
 // some hashes first, and reads the partition again for the others.
 import type { Client, TopicPartition } from '@actorlog/client'
 import { stateKey } from '@actorlog/entities/store/records'
+import { hashOf, textIn } from '@actorlog/io-node/byte-strings'
 import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
 import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
-import { hashOf, textIn } from '@actorlog/stateful-engine/state/byte-strings'
 import { LATER_KEYS } from '../store/records.ts'
 
 /** The records of one run by their keys, and the differences that its partition has accepted. */

@@ -92,7 +92,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { deleteEntity } = await import('@actorlog/stateful-system')
-        const { knownEntity } = await import('@actorlog/operations/known-entity')
+        const { knownEntity } = await import('@actorlog/operations/programs/known-entity')
         await knownEntity(client, request.body.kind, request.body.id, call)
         const { isAnswered } = await deleteEntity(client, request.body.kind, request.body.id, call)
         return { done: isAnswered }

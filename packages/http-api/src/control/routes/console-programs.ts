@@ -2,7 +2,12 @@
 
 import type { Client } from '@actorlog/client'
 import type { OwnershipView, StoredView } from '@actorlog/console'
-import { cutOff, ownersOf, scheduleText, valueText } from '@actorlog/operations/entity-values'
+import {
+  cutOff,
+  ownersOf,
+  scheduleText,
+  valueText,
+} from '@actorlog/operations/programs/entity-values'
 import type { TimerDescription } from '@actorlog/stateful-system'
 
 export const ARGUMENTS_LENGTH_MAX = 200
@@ -39,6 +44,8 @@ export async function ofProgram<Result>(
   name: string,
   read: () => Promise<Result>,
 ): Promise<Result> {
-  const { ENTITIES, PROCESSORS, ofKnown } = await import('@actorlog/operations/program-types')
+  const { ENTITIES, PROCESSORS, ofKnown } = await import(
+    '@actorlog/operations/programs/program-types'
+  )
   return await ofKnown(type === 'entity' ? ENTITIES : PROCESSORS, client, name, read())
 }

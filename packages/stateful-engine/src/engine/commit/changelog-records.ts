@@ -1,6 +1,6 @@
 // What a commit writes to the changelog.
 import { encodeHeaders, NO_HEADERS, type RecordParts } from '@actorlog/client'
-import { recordPartOf } from '../../state/byte-strings.ts'
+import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import type { Change } from '../store/partition-store.ts'
 import { PROGRESS, type Progress } from '../store/read-changelog.ts'
 

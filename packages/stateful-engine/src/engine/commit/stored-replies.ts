@@ -2,9 +2,9 @@
 // has a copy of each; or, for one that has changed nothing, the request. The next owner sends the copies, of which a
 // caller takes only the first, and has those requests handled again that it finds no reply to.
 import { type Client, type RawRecord as RawOutput, readUpTo } from '@actorlog/client'
+import { latin1, utf8Of } from '@actorlog/io-node/byte-strings'
 import { messageOf } from '@actorlog/runtime/actors'
 import { warn } from '../../cluster/thread-client.ts'
-import { latin1, utf8Of } from '../../state/byte-strings.ts'
 import type { Program, Reply, Task } from '../program/program.ts'
 import type { Progress } from '../store/read-changelog.ts'
 import { checkNotRefused } from './refusals.ts'

@@ -6,7 +6,7 @@
 //
 // LMDB takes keys of up to 1,978 bytes. A longer one is cut, and followed by its hash; its rest precedes the value.
 import { createHash } from 'node:crypto'
-import { bytesOf, hashOf } from '../../state/byte-strings.ts'
+import { bytesOf, hashOf } from '@actorlog/io-node/byte-strings'
 import type { Stored } from '../program/program.ts'
 import { expect, readLmdbFile } from './lmdb-file.ts'
 import type { Checkpoint } from './partition-store.ts'

@@ -7,10 +7,10 @@ import { createRequire } from 'node:module'
 import { endianness } from 'node:os'
 import { join } from 'node:path'
 import type { Client, ClientDoors } from '@actorlog/client'
+import { bytesOf, hashOf } from '@actorlog/io-node/byte-strings'
 import { invalid, messageOf, type Thread, withoutTermination } from '@actorlog/runtime/actors'
 import type * as Lmdb from 'lmdb'
 import { randomId, sleep, stateDirOf, warn } from '../../cluster/thread-client.ts'
-import { bytesOf, hashOf } from '../../state/byte-strings.ts'
 import type { Stored } from '../program/program.ts'
 import {
   checkDataFile,

@@ -1,8 +1,9 @@
 // The state of one partition. Without a disk all of it is in memory; with one, only what is not saved there yet.
 //
 //   changed ──takeChanges──▶ in a transaction ──committed──▶ unsaved ──save──▶ on disk
+
+import { hashOf } from '@actorlog/io-node/byte-strings'
 import sortedBtree from 'sorted-btree'
-import { hashOf } from '../../state/byte-strings.ts'
 import type { Store, Stored } from '../program/program.ts'
 
 /** A key, and its entry or null if it was deleted. */

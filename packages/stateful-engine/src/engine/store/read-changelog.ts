@@ -9,10 +9,10 @@ import {
   type TopicPartition,
   withRecordReader,
 } from '@actorlog/client'
+import { latin1 } from '@actorlog/io-node/byte-strings'
 import { invalid } from '@actorlog/runtime/actors'
 import { plainTopic, type RawRecord } from '../../cluster/plain-bytes.ts'
 import type { TopicIdentity } from '../../cluster/topics.ts'
-import { latin1 } from '../../state/byte-strings.ts'
 import type { Program, Stored } from '../program/program.ts'
 
 export const PROGRESS = 'progress'

@@ -2,7 +2,7 @@
 
 import type { Client } from '@actorlog/client'
 import { listWorkflowRuns, type WorkflowStatus } from '@actorlog/stateful-system'
-import type { PartialCall } from './unavailable.ts'
+import type { PartialCall } from '../unavailable.ts'
 import { RUN_STATUSES } from './workflow-values.ts'
 
 /** As `listWorkflowRuns`, but each count is null if a partition was unavailable. */

@@ -6,7 +6,7 @@ import {
   type ProcessorDescription,
   processorFailures,
 } from '@actorlog/stateful-system'
-import type { PartialAnswer } from './unavailable.ts'
+import type { PartialAnswer } from '../unavailable.ts'
 
 /** Its dead letters are those that nobody has retried or skipped; null if that is unknown. */
 export type WholeProcessor = ProcessorDescription & { readonly deadLetters: number | null }
