@@ -8,7 +8,7 @@ import { join } from 'node:path'
 import process from 'node:process'
 import { isMainThread, Worker, workerData } from 'node:worker_threads'
 import { encodeResponse } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { produceApi } from '@actorlog/protocol/client'
 import { plainBatch } from './batches.ts'
 import { PRODUCE_VERSION } from './loads.ts'
 

@@ -11,10 +11,7 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { Client } from '@actorlog/client'
 import { errorOf } from '@actorlog/protocol'
-import {
-  type ShareFetchRequestFetchPartitionInput,
-  shareFetchApi,
-} from '@actorlog/protocol/client/78-share-fetch'
+import { type ShareFetchRequestFetchPartitionInput, shareFetchApi } from '@actorlog/protocol/client'
 import { bench, type Figure } from './bench.ts'
 import { RawConnection } from './raw-connection.ts'
 import { StartedCluster } from './started-cluster.ts'

@@ -10,7 +10,7 @@ import {
   type ProduceResponseInput,
   type ProduceResponsePartitionProduceResponseInput,
   produceApi,
-} from '@actorlog/protocol/client/00-produce'
+} from '@actorlog/protocol/client'
 import { BATCH_BYTES_MAX, RecordBatch } from '@actorlog/records'
 import { BEYOND_ANY_SETTING } from '../partition/append-answers.ts'
 import type { AppendAnswer, AppendRequest } from '../protocols/partition-protocol.ts'

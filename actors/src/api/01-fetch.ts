@@ -2,11 +2,7 @@
 // request as it is, and returns the whole answer.
 
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type FetchRequest,
-  type FetchResponseInput,
-  fetchApi,
-} from '@actorlog/protocol/client/01-fetch'
+import { type FetchRequest, type FetchResponseInput, fetchApi } from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { endpointById } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'

@@ -5,7 +5,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type ListOffsetsResponseListOffsetsPartitionResponseInput,
   listOffsetsApi,
-} from '@actorlog/protocol/client/02-list-offsets'
+} from '@actorlog/protocol/client'
 import { isListable } from '@actorlog/replication'
 import { type ApiHandler, handler, roomAsk } from './api.ts'
 import { isIsolationLevel } from './isolation-level.ts'

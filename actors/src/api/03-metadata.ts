@@ -10,7 +10,7 @@ import {
   type MetadataResponseInput,
   type MetadataResponseTopicInput,
   metadataApi,
-} from '@actorlog/protocol/client/03-metadata'
+} from '@actorlog/protocol/client'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { endpointById, liveBrokers } from '../view/endpoints.ts'
 import { type ApiHandler, askOne, type Caller, handler } from './api.ts'

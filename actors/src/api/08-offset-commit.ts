@@ -8,7 +8,7 @@ import {
   type OffsetCommitRequestTopic,
   type OffsetCommitResponseInput,
   offsetCommitApi,
-} from '@actorlog/protocol/client/08-offset-commit'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, handler, type Outcome } from './api.ts'
 import { shardAsk, shardOf } from './group-shards.ts'

@@ -10,7 +10,7 @@ import {
   type OffsetFetchResponseInput,
   type OffsetFetchResponseTopicsInput,
   offsetFetchApi,
-} from '@actorlog/protocol/client/09-offset-fetch'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, askOne, type Caller, handler, type Outcome } from './api.ts'
 import { byShard, shardAsk, shardOf } from './group-shards.ts'

@@ -5,10 +5,7 @@
 import { partitionOfId } from '@actorlog/bytes'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type FindCoordinatorResponseInput,
-  findCoordinatorApi,
-} from '@actorlog/protocol/client/10-find-coordinator'
+import { type FindCoordinatorResponseInput, findCoordinatorApi } from '@actorlog/protocol/client'
 import { coordinatorKey, parseCoordinatorKey } from '@actorlog/share-groups'
 import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'

@@ -1,7 +1,7 @@
 // JoinGroup: a member joins, and waits for the others. Version notes: v1 rebalance timeout; v4 MEMBER_ID_REQUIRED; v5
 // instance id (KIP-345); v7 protocol type, nullable protocol name; v8 reason; v9 a static leader may be told to skip
 // the assignment.
-import { type JoinGroupResponseInput, joinGroupApi } from '@actorlog/protocol/client/11-join-group'
+import { type JoinGroupResponseInput, joinGroupApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askCoordinator, parkedTimeoutMs } from './group-shards.ts'
 

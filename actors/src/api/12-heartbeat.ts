@@ -1,5 +1,5 @@
 // Heartbeat: keeps a member of a classic group alive, and tells it of rebalances. Version notes: v3 instance id.
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
+import { heartbeatApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askCoordinator } from './group-shards.ts'
 

@@ -1,6 +1,6 @@
 // LeaveGroup: members leave. Version notes: v0–2 one member; v3 several, each with an answer of its own, by member id
 // or by instance id; v5 reason.
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
+import { leaveGroupApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askCoordinator } from './group-shards.ts'
 

@@ -1,7 +1,7 @@
 // SyncGroup: the leader brings the assignment, the others wait for it. Version notes: v3 instance id; v5
 // protocol type and name, in the request and in the answer.
 import { errorCodes } from '@actorlog/protocol'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
+import { syncGroupApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askCoordinator, PARKED_MS_MAX, parkedTimeoutMs } from './group-shards.ts'
 

@@ -5,7 +5,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type DescribeGroupsResponseDescribedGroupInput,
   describeGroupsApi,
-} from '@actorlog/protocol/client/15-describe-groups'
+} from '@actorlog/protocol/client'
 import { type ApiHandler, askAll, handler } from './api.ts'
 import { ALL_GROUP_OPERATIONS } from './cluster-answers.ts'
 import { byShard, shardAsk } from './group-shards.ts'

@@ -2,10 +2,7 @@
 // filter by them; v5 types, and a filter by them.
 
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type ListGroupsResponseInput,
-  listGroupsApi,
-} from '@actorlog/protocol/client/16-list-groups'
+import { type ListGroupsResponseInput, listGroupsApi } from '@actorlog/protocol/client'
 import { OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, handler, type Outcome } from './api.ts'
 import { shardAsk, shardCount } from './group-shards.ts'

@@ -1,7 +1,7 @@
 // SaslHandshake where none is in order: on a listener without SASL, or in a session that never ends. The connection
 // answers all others itself (network/sasl-connection.ts).
 import { errorCodes } from '@actorlog/protocol'
-import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
+import { saslHandshakeApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 
 export const saslHandshakeHandler: ApiHandler = handler({

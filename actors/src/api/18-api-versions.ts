@@ -7,7 +7,7 @@ import {
   type ApiVersionsRequest,
   type ApiVersionsResponseInput,
   apiVersionsApi,
-} from '@actorlog/protocol/client/18-api-versions'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 

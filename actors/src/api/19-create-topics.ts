@@ -1,9 +1,6 @@
 // CreateTopics, decided by the controller. Version notes: v4 -1 means the broker's default; v5 the answer has
 // partitions, replicas and configs; v7 topic ids.
-import {
-  type CreateTopicsResponseInput,
-  createTopicsApi,
-} from '@actorlog/protocol/client/19-create-topics'
+import { type CreateTopicsResponseInput, createTopicsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -7,7 +7,7 @@ import {
   type DeleteTopicsRequestDeleteTopicState,
   type DeleteTopicsResponseInput,
   deleteTopicsApi,
-} from '@actorlog/protocol/client/20-delete-topics'
+} from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

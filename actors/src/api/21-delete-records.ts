@@ -1,6 +1,6 @@
 // DeleteRecords: raises the log start of partitions on all live replicas. No version changed anything but its encoding.
 import { errorCodes } from '@actorlog/protocol'
-import { deleteRecordsApi } from '@actorlog/protocol/client/21-delete-records'
+import { deleteRecordsApi } from '@actorlog/protocol/client'
 import { INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { type ApiHandler, handler, roomAsk } from './api.ts'
 import { askLeaders } from './leader-questions.ts'

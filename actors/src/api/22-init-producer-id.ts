@@ -2,10 +2,7 @@
 // request may carry the current id (KIP-360), which without a transactional id is replaced by a fresh one; v4
 // PRODUCER_FENCED.
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type InitProducerIdRequest,
-  initProducerIdApi,
-} from '@actorlog/protocol/client/22-init-producer-id'
+import { type InitProducerIdRequest, initProducerIdApi } from '@actorlog/protocol/client'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
 import { callCoordinators, fencedAs } from './transaction-shards.ts'
 

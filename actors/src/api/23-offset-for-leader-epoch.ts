@@ -4,7 +4,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type OffsetForLeaderEpochRequestOffsetForLeaderPartition,
   offsetForLeaderEpochApi,
-} from '@actorlog/protocol/client/23-offset-for-leader-epoch'
+} from '@actorlog/protocol/client'
 import { type ApiHandler, handler, roomAsk } from './api.ts'
 import { askLeaders } from './leader-questions.ts'
 

@@ -2,10 +2,7 @@
 // leaders of partitions, for several transactions, and may only verify (KIP-890).
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type AddPartitionsToTxnRequest,
-  addPartitionsToTxnApi,
-} from '@actorlog/protocol/client/24-add-partitions-to-txn'
+import { type AddPartitionsToTxnRequest, addPartitionsToTxnApi } from '@actorlog/protocol/client'
 import {
   distinctPartitions,
   type TopicPartitions,

@@ -1,7 +1,7 @@
 // AddOffsetsToTxn: makes a group's partition of __consumer_offsets part of a transaction. Version notes: v2
 // PRODUCER_FENCED.
 import { partitionOfId } from '@actorlog/bytes'
-import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
+import { addOffsetsToTxnApi } from '@actorlog/protocol/client'
 import { OFFSETS_TOPIC } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { shardCount } from './group-shards.ts'

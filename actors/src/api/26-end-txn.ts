@@ -1,6 +1,6 @@
 // EndTxn: commits or aborts a transaction; answered once the outcome is replicated, before the markers are written.
 // Version notes: v2 PRODUCER_FENCED; v5 bumps the epoch, and returns it for the next transaction (KIP-890).
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
+import { endTxnApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { callCoordinators, fencedAs } from './transaction-shards.ts'
 

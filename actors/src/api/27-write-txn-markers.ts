@@ -2,10 +2,7 @@
 // administrators who abort a hanging transaction. Version notes: v2 says whether the marker bumps the epoch (KIP-1228).
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type WriteTxnMarkersRequest,
-  writeTxnMarkersApi,
-} from '@actorlog/protocol/client/27-write-txn-markers'
+import { type WriteTxnMarkersRequest, writeTxnMarkersApi } from '@actorlog/protocol/client'
 import { TRANSACTION_WRITE_MS } from '../coordinators/transaction-settings.ts'
 import { isCoordinatorMissing } from '../partition/coordinator-check.ts'
 import { markerAppend } from '../partition/marker-append.ts'

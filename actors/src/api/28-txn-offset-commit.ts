@@ -4,10 +4,7 @@
 import { ZERO_UUID } from '@actorlog/bytes'
 import { txnOffsetCommitRefused } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type TxnOffsetCommitResponseInput,
-  txnOffsetCommitApi,
-} from '@actorlog/protocol/client/28-txn-offset-commit'
+import { type TxnOffsetCommitResponseInput, txnOffsetCommitApi } from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
 import { shardAsk, shardOf } from './group-shards.ts'

@@ -2,7 +2,7 @@
 // clusters without an authorizer, and cope with the error.
 import { aclsOf, hasUnknownCodes, matchesAcl } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { describeAclsApi } from '@actorlog/protocol/client/29-describe-acls'
+import { describeAclsApi } from '@actorlog/protocol/client'
 import type { AccessControlEntryRecord } from '@actorlog/protocol/metadata'
 import { NO_AUTHORIZER } from './access-control.ts'
 import { type ApiHandler, handler } from './api.ts'

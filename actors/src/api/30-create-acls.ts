@@ -1,6 +1,6 @@
 // CreateAcls, decided by the controller. Without an authorizer each is refused.
 // Version notes: v3 resources of type user.
-import { createAclsApi } from '@actorlog/protocol/client/30-create-acls'
+import { createAclsApi } from '@actorlog/protocol/client'
 import { NO_AUTHORIZER } from './access-control.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { askController, type Undecided } from './controller-ask.ts'

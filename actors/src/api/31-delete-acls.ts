@@ -1,6 +1,6 @@
 // DeleteAcls, decided by the controller. Without an authorizer each filter is refused.
 import type { DeleteAclsResponseInput } from '@actorlog/protocol/client'
-import { deleteAclsApi } from '@actorlog/protocol/client/31-delete-acls'
+import { deleteAclsApi } from '@actorlog/protocol/client'
 import { NO_AUTHORIZER } from './access-control.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { askController, type Undecided } from './controller-ask.ts'

@@ -19,7 +19,7 @@ import {
   type DescribeConfigsResponseDescribeConfigsResourceResultInput,
   type DescribeConfigsResponseDescribeConfigsResultInput,
   describeConfigsApi,
-} from '@actorlog/protocol/client/32-describe-configs'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { isTopicName } from './cluster-answers.ts'

@@ -1,7 +1,7 @@
 // AlterReplicaLogDirs: moves replicas to another data directory of this broker. The answer says that the moves have
 // begun; DescribeLogDirs shows their progress. Version notes: v1 and v2 only changed the encoding.
 import { errorCodes } from '@actorlog/protocol'
-import { alterReplicaLogDirsApi } from '@actorlog/protocol/client/34-alter-replica-log-dirs'
+import { alterReplicaLogDirsApi } from '@actorlog/protocol/client'
 import type { WantedMove } from '../protocols/host-protocol.ts'
 import { threadOfPartition } from '../view/placement.ts'
 import { type ApiHandler, askAll, handler, roomAsk } from './api.ts'

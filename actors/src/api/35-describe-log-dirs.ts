@@ -2,7 +2,7 @@
 // v5 cordoned directories (KIP-1066).
 import { knowsCordons } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { describeLogDirsApi } from '@actorlog/protocol/client/35-describe-log-dirs'
+import { describeLogDirsApi } from '@actorlog/protocol/client'
 import type { KeptLog, LogDir } from '../protocols/host-protocol.ts'
 import { type ApiHandler, askAll, handler, roomAsk } from './api.ts'
 

@@ -1,6 +1,6 @@
 // SaslAuthenticate outside an exchange. The connection answers all others itself (network/sasl-connection.ts).
 import { errorCodes } from '@actorlog/protocol'
-import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
+import { saslAuthenticateApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 
 export const saslAuthenticateHandler: ApiHandler = handler({

@@ -1,5 +1,5 @@
 // CreatePartitions, decided by the controller. No version changed anything but its encoding, and an error for quotas.
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
+import { createPartitionsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

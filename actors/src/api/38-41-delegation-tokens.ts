@@ -14,10 +14,12 @@ import type {
   CreateDelegationTokenResponseInput,
   RenewDelegationTokenResponse,
 } from '@actorlog/protocol/client'
-import { createDelegationTokenApi } from '@actorlog/protocol/client/38-create-delegation-token'
-import { renewDelegationTokenApi } from '@actorlog/protocol/client/39-renew-delegation-token'
-import { expireDelegationTokenApi } from '@actorlog/protocol/client/40-expire-delegation-token'
-import { describeDelegationTokenApi } from '@actorlog/protocol/client/41-describe-delegation-token'
+import {
+  createDelegationTokenApi,
+  describeDelegationTokenApi,
+  expireDelegationTokenApi,
+  renewDelegationTokenApi,
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, type Caller, handler, mapAnswer, type Outcome } from './api.ts'
 import { askController } from './controller-ask.ts'

@@ -1,7 +1,7 @@
 // DeleteGroups: deletes groups without members, and their offsets. Version 3 has a message for the errors of a
 // plug-in, which do not arise here.
 import { errorCodes } from '@actorlog/protocol'
-import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
+import { deleteGroupsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, askAll, handler } from './api.ts'
 import { byShard, shardAsk } from './group-shards.ts'
 

@@ -1,9 +1,6 @@
 // ElectLeaders, decided by the controller. Version notes: v0 knows preferred leaders only; v1 the type of the
 // election, and an error of the whole request.
-import {
-  type ElectLeadersResponseInput,
-  electLeadersApi,
-} from '@actorlog/protocol/client/43-elect-leaders'
+import { type ElectLeadersResponseInput, electLeadersApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -1,6 +1,6 @@
 // AlterPartitionReassignments, decided by the controller: partitions move to other brokers. Version notes: v1 may
 // refuse another number of replicas (KIP-860).
-import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client/45-alter-partition-reassignments'
+import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -1,6 +1,6 @@
 // ListPartitionReassignments, asked of the controller, so that a reassignment that has just begun is in the list.
 // Kafka ignores the request's timeout, and some clients send 0.
-import { listPartitionReassignmentsApi } from '@actorlog/protocol/client/46-list-partition-reassignments'
+import { listPartitionReassignmentsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

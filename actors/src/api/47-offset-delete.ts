@@ -5,7 +5,7 @@ import {
   type OffsetDeleteRequest,
   type OffsetDeleteResponseInput,
   offsetDeleteApi,
-} from '@actorlog/protocol/client/47-offset-delete'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'
 import { shardAsk, shardOf } from './group-shards.ts'

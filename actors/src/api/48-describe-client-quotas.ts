@@ -2,7 +2,7 @@
 import { clientQuotasOf, entityKey, orderedEntity } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
 import type { DescribeClientQuotasRequest } from '@actorlog/protocol/client'
-import { describeClientQuotasApi } from '@actorlog/protocol/client/48-describe-client-quotas'
+import { describeClientQuotasApi } from '@actorlog/protocol/client'
 import type { ClientQuotaRecord } from '@actorlog/protocol/metadata'
 import { type ApiHandler, handler } from './api.ts'
 

@@ -1,5 +1,5 @@
 // AlterClientQuotas, decided by the controller. No version changed anything but its encoding.
-import { alterClientQuotasApi } from '@actorlog/protocol/client/49-alter-client-quotas'
+import { alterClientQuotasApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -1,7 +1,7 @@
 // DescribeUserScramCredentials: the mechanisms and iterations of users, never their salts or keys. One version.
 import { scramCredentialOf, scramCredentialsOf } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { describeUserScramCredentialsApi } from '@actorlog/protocol/client/50-describe-user-scram-credentials'
+import { describeUserScramCredentialsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 
 const MECHANISMS = [1, 2]

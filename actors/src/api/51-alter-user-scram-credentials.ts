@@ -1,5 +1,5 @@
 // AlterUserScramCredentials, decided by the controller. One version.
-import { alterUserScramCredentialsApi } from '@actorlog/protocol/client/51-alter-user-scram-credentials'
+import { alterUserScramCredentialsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

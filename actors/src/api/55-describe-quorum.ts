@@ -6,7 +6,7 @@ import {
   type DescribeQuorumResponseInput,
   type DescribeQuorumResponseReplicaStateInput,
   describeQuorumApi,
-} from '@actorlog/protocol/client/55-describe-quorum'
+} from '@actorlog/protocol/client'
 import { METADATA_TOPIC } from '@actorlog/raft'
 import { type ApiHandler, askOne, handler, type Outcome, roomAsk } from './api.ts'
 

@@ -1,7 +1,7 @@
 // UpdateFeatures: the cluster's feature levels, decided by the controller. Version notes: v1 upgrade types, validation
 // only; v2 no results by feature, since either all are changed or none.
 import { errorCodes } from '@actorlog/protocol'
-import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+import { updateFeaturesApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

@@ -1,7 +1,7 @@
 // DescribeCluster: the brokers, for administrators. Version notes: v1 endpoint type (brokers or controllers);
 // v2 fenced brokers if asked.
 import { errorCodes } from '@actorlog/protocol'
-import { describeClusterApi } from '@actorlog/protocol/client/60-describe-cluster'
+import { describeClusterApi } from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { endpointOf } from '../view/endpoints.ts'
 import { type ApiHandler, handler } from './api.ts'

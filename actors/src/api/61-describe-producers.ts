@@ -1,7 +1,7 @@
 // DescribeProducers: the idempotent and transactional producers of a partition, to find hanging transactions (KIP-664).
 // Any replica answers. One version.
 import { errorCodes } from '@actorlog/protocol'
-import { describeProducersApi } from '@actorlog/protocol/client/61-describe-producers'
+import { describeProducersApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler, roomAsk } from './api.ts'
 import { isTopicName } from './cluster-answers.ts'
 import { askLeaders } from './leader-questions.ts'

@@ -1,5 +1,5 @@
 // UnregisterBroker, decided by the controller: removes a broker that will not come back.
-import { unregisterBrokerApi } from '@actorlog/protocol/client/64-unregister-broker'
+import { unregisterBrokerApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askController } from './controller-ask.ts'
 

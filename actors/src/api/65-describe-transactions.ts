@@ -3,7 +3,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type DescribeTransactionsResponseInput,
   describeTransactionsApi,
-} from '@actorlog/protocol/client/65-describe-transactions'
+} from '@actorlog/protocol/client'
 import type { TransactionShardProtocol } from '../protocols/transaction-shard-protocol.ts'
 import { type ApiHandler, askAll, handler, type RoomAsk, roomAsk } from './api.ts'
 import { limitRepeats } from './repeats.ts'

@@ -3,10 +3,7 @@
 import { topicMatcher } from '@actorlog/groups'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type ListTransactionsResponseInput,
-  listTransactionsApi,
-} from '@actorlog/protocol/client/66-list-transactions'
+import { type ListTransactionsResponseInput, listTransactionsApi } from '@actorlog/protocol/client'
 import { TRANSACTION_STATES } from '@actorlog/transactions'
 import { TRANSACTIONS_TOPIC } from '../view/broker-view.ts'
 import { type ApiHandler, askAll, handler, roomAsk } from './api.ts'

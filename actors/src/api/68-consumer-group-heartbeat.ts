@@ -2,7 +2,7 @@
 // notes: v0 the broker chooses the member id; v1 the client does, and may subscribe by regular expression.
 import { heartbeatRefused, heartbeatRequestFault } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client'
 import { groupSettings } from '../coordinators/group-view.ts'
 import { uuidText } from '../coordinators/uuid-text.ts'
 import { type ApiHandler, askOne, handler } from './api.ts'

@@ -6,7 +6,7 @@ import {
   type ConsumerGroupDescribeRequest,
   type ConsumerGroupDescribeResponseInput,
   consumerGroupDescribeApi,
-} from '@actorlog/protocol/client/69-consumer-group-describe'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, type Caller, handler, type Outcome } from './api.ts'
 import { describeModernGroups } from './group-descriptions.ts'

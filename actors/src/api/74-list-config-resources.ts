@@ -5,7 +5,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type ListConfigResourcesResponseConfigResourceInput,
   listConfigResourcesApi,
-} from '@actorlog/protocol/client/74-list-config-resources'
+} from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { BROKER_LOGGER } from './config-changes.ts'

@@ -7,7 +7,7 @@ import {
   type DescribeTopicPartitionsRequest,
   type DescribeTopicPartitionsResponseTopicInput,
   describeTopicPartitionsApi,
-} from '@actorlog/protocol/client/75-describe-topic-partitions'
+} from '@actorlog/protocol/client'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { type ApiHandler, handler } from './api.ts'
 import { ALL_TOPIC_OPERATIONS, isTopicName, partitionAnswer } from './cluster-answers.ts'

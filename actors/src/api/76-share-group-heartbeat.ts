@@ -1,6 +1,6 @@
 // ShareGroupHeartbeat: a member of a share group (KIP-932) joins, learns its partitions and leaves.
 import { shareHeartbeatRefused, shareHeartbeatRequestError } from '@actorlog/groups'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
+import { shareGroupHeartbeatApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { withTimedInterval } from './group-shards.ts'
 import { askShareGroup } from './share-groups.ts'

@@ -1,7 +1,7 @@
 // ShareGroupDescribe: the members of share groups, and their partitions.
 
 import { undescribedShareGroup } from '@actorlog/groups'
-import { shareGroupDescribeApi } from '@actorlog/protocol/client/77-share-group-describe'
+import { shareGroupDescribeApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { describeModernGroups } from './group-descriptions.ts'
 import { shardAsk } from './group-shards.ts'

@@ -1,6 +1,6 @@
 // ShareFetch: acquires records of partitions that this broker leads, and acknowledges earlier ones. A share session
 // ends with its connection. Version notes: v2 a strict limit of records (KIP-1206), renewal of locks (KIP-1222).
-import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import { shareFetchApi } from '@actorlog/protocol/client'
 import { errorResponse } from '@actorlog/share-groups'
 import { PERSIST_ASK_MS } from '../protocols/share-protocols.ts'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'

@@ -1,6 +1,6 @@
 // ShareAcknowledge: accepts, releases or rejects acquired records, within the session of ShareFetch. Version notes: v2
 // renewal of locks (KIP-1222).
-import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
+import { shareAcknowledgeApi } from '@actorlog/protocol/client'
 import { PERSIST_ASK_MS } from '../protocols/share-protocols.ts'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
 import { leaderEndpoints, NO_SESSION, shareFeatureError } from './share-groups.ts'

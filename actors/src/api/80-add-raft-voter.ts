@@ -1,7 +1,7 @@
 // AddRaftVoter: adds a controller to the voters (KIP-853). Version notes: v1 may be answered before the change is
 // committed.
 import { errorCodes } from '@actorlog/protocol'
-import { addRaftVoterApi } from '@actorlog/protocol/client/80-add-raft-voter'
+import { addRaftVoterApi } from '@actorlog/protocol/client'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
 import { votersAnswer } from './voter-answers.ts'
 

@@ -1,5 +1,5 @@
 // RemoveRaftVoter: removes a controller from the voters (KIP-853), possibly the leader itself.
-import { removeRaftVoterApi } from '@actorlog/protocol/client/81-remove-raft-voter'
+import { removeRaftVoterApi } from '@actorlog/protocol/client'
 import { type ApiHandler, askOne, handler, roomAsk } from './api.ts'
 import { votersAnswer } from './voter-answers.ts'
 

@@ -3,11 +3,13 @@
 // decided on its own. Version notes: v1 of Write and Summary the count of finished records, for the lag (KIP-1226).
 import type { Uuid } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { initializeShareGroupStateApi } from '@actorlog/protocol/client/83-initialize-share-group-state'
-import { readShareGroupStateApi } from '@actorlog/protocol/client/84-read-share-group-state'
-import { writeShareGroupStateApi } from '@actorlog/protocol/client/85-write-share-group-state'
-import { deleteShareGroupStateApi } from '@actorlog/protocol/client/86-delete-share-group-state'
-import { readShareGroupStateSummaryApi } from '@actorlog/protocol/client/87-read-share-group-state-summary'
+import {
+  deleteShareGroupStateApi,
+  initializeShareGroupStateApi,
+  readShareGroupStateApi,
+  readShareGroupStateSummaryApi,
+  writeShareGroupStateApi,
+} from '@actorlog/protocol/client'
 import {
   type SharePartitionKey,
   type StateCall,

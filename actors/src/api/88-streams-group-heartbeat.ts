@@ -13,7 +13,7 @@ import {
   type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponseInput,
   streamsGroupHeartbeatApi,
-} from '@actorlog/protocol/client/88-streams-group-heartbeat'
+} from '@actorlog/protocol/client'
 import { type BrokerView, INTERNAL_TOPICS } from '../view/broker-view.ts'
 import { type ApiHandler, askOne, type Caller, handler, type Outcome } from './api.ts'
 import { isTopicName } from './cluster-answers.ts'

@@ -1,6 +1,6 @@
 // StreamsGroupDescribe: epochs, topology, members and tasks of streams groups (KIP-1071).
 import { undescribedStreamsGroup } from '@actorlog/groups'
-import { streamsGroupDescribeApi } from '@actorlog/protocol/client/89-streams-group-describe'
+import { streamsGroupDescribeApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { describeModernGroups } from './group-descriptions.ts'
 import { disabledProtocol } from './group-protocols.ts'

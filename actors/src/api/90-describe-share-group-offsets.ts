@@ -5,13 +5,13 @@
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { ListOffsetsResponse } from '@actorlog/protocol/client/02-list-offsets'
+import type { ListOffsetsResponse } from '@actorlog/protocol/client'
 import {
   type DescribeShareGroupOffsetsRequestGroup,
   type DescribeShareGroupOffsetsResponseInput,
   type DescribeShareGroupOffsetsResponsePartitionInput,
   describeShareGroupOffsetsApi,
-} from '@actorlog/protocol/client/90-describe-share-group-offsets'
+} from '@actorlog/protocol/client'
 import {
   isUnavailable,
   type StateCall,

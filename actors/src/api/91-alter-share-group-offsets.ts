@@ -1,5 +1,5 @@
 // AlterShareGroupOffsets: sets the start offsets of a share group without members.
-import { alterShareGroupOffsetsApi } from '@actorlog/protocol/client/91-alter-share-group-offsets'
+import { alterShareGroupOffsetsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askShareGroup } from './share-groups.ts'
 

@@ -1,5 +1,5 @@
 // DeleteShareGroupOffsets: a share group without members forgets topics.
-import { deleteShareGroupOffsetsApi } from '@actorlog/protocol/client/92-delete-share-group-offsets'
+import { deleteShareGroupOffsetsApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from './api.ts'
 import { askShareGroup } from './share-groups.ts'
 

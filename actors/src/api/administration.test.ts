@@ -3,14 +3,16 @@
 import { ZERO_UUID } from '@actorlog/bytes'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { decodeParts, errorCodes } from '@actorlog/protocol'
+import type {
+  AlterConfigsResponse,
+  DescribeConfigsResponse,
+  ListConfigResourcesResponse,
+} from '@actorlog/protocol/client'
 import {
   type DeleteTopicsRequest,
   type DeleteTopicsResponse,
   deleteTopicsApi,
-} from '@actorlog/protocol/client/20-delete-topics'
-import type { DescribeConfigsResponse } from '@actorlog/protocol/client/32-describe-configs'
-import type { AlterConfigsResponse } from '@actorlog/protocol/client/33-alter-configs'
-import type { ListConfigResourcesResponse } from '@actorlog/protocol/client/74-list-config-resources'
+} from '@actorlog/protocol/client'
 import t from 'tap'
 import { gateRequest } from '../protocols/gate-request.ts'
 import type { ApiHandler } from './api.ts'

@@ -4,13 +4,15 @@ import { ZERO_UUID } from '@actorlog/bytes'
 import { BrokerSettings, NO_LAYERS } from '@actorlog/config'
 import { type BrokerImage, PersistentMap, topicByName } from '@actorlog/metadata'
 import { encodeMessage, errorCodes } from '@actorlog/protocol'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import type { MetadataResponse } from '@actorlog/protocol/client/03-metadata'
-import type { FindCoordinatorResponse } from '@actorlog/protocol/client/10-find-coordinator'
-import type { ApiVersionsResponse } from '@actorlog/protocol/client/18-api-versions'
-import type { DescribeQuorumResponse } from '@actorlog/protocol/client/55-describe-quorum'
-import type { DescribeClusterResponse } from '@actorlog/protocol/client/60-describe-cluster'
-import type { DescribeTopicPartitionsResponse } from '@actorlog/protocol/client/75-describe-topic-partitions'
+import type {
+  ApiVersionsResponse,
+  DescribeClusterResponse,
+  DescribeQuorumResponse,
+  DescribeTopicPartitionsResponse,
+  FindCoordinatorResponse,
+  MetadataResponse,
+} from '@actorlog/protocol/client'
+import { listOffsetsApi } from '@actorlog/protocol/client'
 import t from 'tap'
 import { unsupportedApiVersions } from './18-api-versions.ts'
 import type { ApiHandler } from './api.ts'

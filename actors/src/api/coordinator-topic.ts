@@ -2,7 +2,7 @@
 // that client with an error at once, which kafkajs and others log; they would retry no sooner than this wait ends.
 import { topicByName } from '@actorlog/metadata'
 import { decodeParts, errorCodes } from '@actorlog/protocol'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { listOffsetsApi } from '@actorlog/protocol/client'
 import { gateRequest } from '../protocols/gate-request.ts'
 import { type BrokerView, brokerApiOf } from '../view/broker-view.ts'
 import { askAll, askOne, type Outcome, pause, roomAsk } from './api.ts'

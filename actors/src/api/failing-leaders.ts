@@ -1,7 +1,7 @@
 // Delays a Metadata response that would name a leader whose broker has just died. A client asks as soon as its
 // connection breaks, a moment before the controller has elected another leader. With the old one in the response, it
 // would ask again only after its own backoff, which in librdkafka is up to a second.
-import type { MetadataResponseInput } from '@actorlog/protocol/client/03-metadata'
+import type { MetadataResponseInput } from '@actorlog/protocol/client'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type Outcome, pause } from './api.ts'
 

@@ -1,10 +1,12 @@
 // Group and offset APIs: which shard is asked, and how its reply becomes a response.
 import { errorCodes } from '@actorlog/protocol'
-import type { OffsetCommitResponse } from '@actorlog/protocol/client/08-offset-commit'
-import type { OffsetFetchResponse } from '@actorlog/protocol/client/09-offset-fetch'
-import type { DescribeGroupsResponse } from '@actorlog/protocol/client/15-describe-groups'
-import type { DeleteGroupsResponse } from '@actorlog/protocol/client/42-delete-groups'
-import type { OffsetDeleteResponse } from '@actorlog/protocol/client/47-offset-delete'
+import type {
+  DeleteGroupsResponse,
+  DescribeGroupsResponse,
+  OffsetCommitResponse,
+  OffsetDeleteResponse,
+  OffsetFetchResponse,
+} from '@actorlog/protocol/client'
 import t from 'tap'
 import type { ApiHandler } from './api.ts'
 import { DECIDING } from './fixtures/deciding-rooms.ts'

@@ -1,11 +1,13 @@
 // Produce, Fetch, ListOffsets, OffsetForLeaderEpoch, InitProducerId: requests to partitions, and responses
 // from their replies.
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceResponse } from '@actorlog/protocol/client/00-produce'
-import type { FetchResponse } from '@actorlog/protocol/client/01-fetch'
-import type { ListOffsetsResponse } from '@actorlog/protocol/client/02-list-offsets'
-import type { DeleteRecordsResponse } from '@actorlog/protocol/client/21-delete-records'
-import type { OffsetForLeaderEpochResponse } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
+import type {
+  DeleteRecordsResponse,
+  FetchResponse,
+  ListOffsetsResponse,
+  OffsetForLeaderEpochResponse,
+  ProduceResponse,
+} from '@actorlog/protocol/client'
 import t from 'tap'
 import type { ApiHandler } from './api.ts'
 import { batch } from './fixtures/requests.ts'

@@ -2,7 +2,7 @@
 import type { GroupRequests, GroupResponses } from '@actorlog/groups'
 import { featureFault } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { ShareFetchResponseInput } from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchResponseInput } from '@actorlog/protocol/client'
 import { errorResponse } from '@actorlog/share-groups'
 import type { BrokerView } from '../view/broker-view.ts'
 import { type Endpoint, endpointById } from '../view/endpoints.ts'

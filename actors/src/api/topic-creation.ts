@@ -3,7 +3,7 @@
 
 import type { ControllerApis, ControllerResponse } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
+import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client'
 import { shareStateTopic } from '../coordinators/share-view.ts'
 import { SHARE_STATE_TOPIC } from '../protocols/share-protocols.ts'
 import { type BrokerView, OFFSETS_TOPIC, TRANSACTIONS_TOPIC } from '../view/broker-view.ts'

@@ -1,7 +1,7 @@
 // What transactions add to a Produce request: which batches their coordinator has to confirm, and how its errors are
 // shown to each version of the client.
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import type { ProduceRequest } from '@actorlog/protocol/client/00-produce'
+import type { ProduceRequest } from '@actorlog/protocol/client'
 import { RecordBatch } from '@actorlog/records'
 import { needsVerification } from '../coordinators/transaction-settings.ts'
 import { isCoordinatorMissing } from '../partition/coordinator-check.ts'

@@ -1,7 +1,7 @@
 // The requests with which a broker writes the dead letters of share groups, and the error codes of their responses.
 import type { ControllerRequest } from '@actorlog/metadata'
 import { decodeParts, errorCodes } from '@actorlog/protocol'
-import { type ProduceRequestInput, produceApi } from '@actorlog/protocol/client/00-produce'
+import { type ProduceRequestInput, produceApi } from '@actorlog/protocol/client'
 import type { DeadLetterEffect } from '@actorlog/share-groups'
 import type { ControllerAnswer } from '../protocols/controller-protocol.ts'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'

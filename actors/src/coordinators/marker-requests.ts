@@ -5,7 +5,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   WriteTxnMarkersRequestInput,
   WriteTxnMarkersResponse,
-} from '@actorlog/protocol/client/27-write-txn-markers'
+} from '@actorlog/protocol/client'
 import { distinctPartitions, type Markers, type TopicPartitions } from '@actorlog/transactions'
 
 /** The requests of one attempt, and its results so far. */

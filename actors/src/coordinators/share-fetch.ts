@@ -2,7 +2,7 @@
 // this actor performs. One per broker, on the thread of the connections. It keeps nothing that a restart could lose:
 // members then open new sessions, and the state is read from the share coordinators again.
 import { errorCodes } from '@actorlog/protocol'
-import type { ShareFetchResponseInput } from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchResponseInput } from '@actorlog/protocol/client'
 import { CONSUMER_ID } from '@actorlog/replication'
 import {
   type Actor,

@@ -4,7 +4,7 @@
 //   EndTxn ─▶ append Prepare… ─▶ replicated ─▶ reply, and markers to the leaders ─▶ all written ─▶ append Complete…
 
 import { errorCodes } from '@actorlog/protocol'
-import type { WriteTxnMarkersResponse } from '@actorlog/protocol/client/27-write-txn-markers'
+import type { WriteTxnMarkersResponse } from '@actorlog/protocol/client'
 import {
   type Actor,
   type ActorKind,

@@ -1,7 +1,7 @@
 // Connections of misbehaving or idle clients: counted, logged once, and closed in time.
 import type { Receiver, Socket, SocketEvents } from '@actorlog/io-interfaces'
 import { encodeRequest, errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import { ActorKit } from '@actorlog/runtime/testing'
 import type { LogLine } from '@actorlog/telemetry'
 import t from 'tap'

@@ -13,7 +13,7 @@ import {
   type RequestHeader,
   readRequestHeader,
 } from '@actorlog/protocol'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
+import { apiVersionsApi } from '@actorlog/protocol/client'
 import type { Actor, ActorRef, AnyRef, Block, Context, MessageOf, Signal } from '@actorlog/runtime'
 import { unsupportedApiVersions } from '../api/18-api-versions.ts'
 import type { ApiHandler, Caller, Outcome, RoomReply } from '../api/api.ts'

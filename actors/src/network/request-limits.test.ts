@@ -1,6 +1,6 @@
 // A request is read up to each limit, and refused just beyond it.
 import { encodeRequest, readRequestHeader } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import t from 'tap'
 import { expectWithinLimits, requestReader } from './request-limits.ts'
 

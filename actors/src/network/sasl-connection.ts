@@ -17,9 +17,7 @@ import {
   type RequestHeader,
   readRequestHeader,
 } from '@actorlog/protocol'
-import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
-import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
+import { apiVersionsApi, saslAuthenticateApi, saslHandshakeApi } from '@actorlog/protocol/client'
 import { isValidApiVersions } from '../api/18-api-versions.ts'
 import { handlersFor } from '../api/index.ts'
 import { expectWithinLimits, requestReader } from './request-limits.ts'

@@ -4,11 +4,12 @@ import { recordsLength, type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { type MetadataImage, topicByName } from '@actorlog/metadata'
 import { apiKeyOf } from '@actorlog/protocol'
 import {
+  type FetchResponseInput,
+  fetchApi,
   type ProduceRequest,
   type ProduceResponseInput,
   produceApi,
-} from '@actorlog/protocol/client/00-produce'
-import { type FetchResponseInput, fetchApi } from '@actorlog/protocol/client/01-fetch'
+} from '@actorlog/protocol/client'
 import { RecordBatch } from '@actorlog/records'
 import type { BaseContext } from '@actorlog/runtime'
 import type { BrokerView } from '../view/broker-view.ts'

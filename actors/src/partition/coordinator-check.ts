@@ -3,7 +3,7 @@
 import { partitionOfId } from '@actorlog/bytes'
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import type { AddPartitionsToTxnResponse } from '@actorlog/protocol/client/24-add-partitions-to-txn'
+import type { AddPartitionsToTxnResponse } from '@actorlog/protocol/client'
 import type { Context } from '@actorlog/runtime'
 import type { Verification } from '@actorlog/transactions'
 import type { GateProtocol } from '../protocols/gate.protocol.ts'

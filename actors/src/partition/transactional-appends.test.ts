@@ -1,7 +1,7 @@
 // The first batches of a producer that the log does not know yet are written in order, or not at all.
 import { EMPTY_IMAGE } from '@actorlog/metadata'
 import { encodeParts, errorOf } from '@actorlog/protocol'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
+import { addPartitionsToTxnApi } from '@actorlog/protocol/client'
 import { BatchBuilder } from '@actorlog/records'
 import t from 'tap'
 import { TransactionalAppends } from './transactional-appends.ts'

@@ -1,10 +1,7 @@
 // The response to a Fetch: the partitions with news, topic by topic.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import type {
-  FetchResponseInput,
-  FetchResponsePartitionDataInput,
-} from '@actorlog/protocol/client/01-fetch'
+import type { FetchResponseInput, FetchResponsePartitionDataInput } from '@actorlog/protocol/client'
 import type { FetchSession } from '@actorlog/replication'
 import type { PartitionFetched } from '../protocols/partition-protocol.ts'
 import type {

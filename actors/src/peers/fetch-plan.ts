@@ -1,6 +1,6 @@
 // The reads for one Fetch request: which partitions, in which order, and the results. Partitions are read in waves, to
 // respect the request's byte limit without reading in vain.
-import type { FetchRequest } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequest } from '@actorlog/protocol/client'
 import type { FetchRead, FetchTarget } from '@actorlog/replication'
 import type { PartitionFetch } from '../protocols/partition-protocol.ts'
 import type { HeldRead } from './read-space.ts'

@@ -7,7 +7,7 @@ import {
   type FetchRequestInput,
   type FetchResponseInput,
   fetchApi,
-} from '@actorlog/protocol/client/01-fetch'
+} from '@actorlog/protocol/client'
 import type { PartitionChange } from '@actorlog/replication'
 import type { ActorRef, Block } from '@actorlog/runtime'
 import { ActorKit } from '@actorlog/runtime/testing'

@@ -10,7 +10,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import { type TopicImage, topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import { BATCH_BYTES_MAX } from '@actorlog/records'
 import {
   CONSUMER_ID,

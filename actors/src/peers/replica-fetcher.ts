@@ -10,7 +10,7 @@ import type { Uuid } from '@actorlog/bytes'
 import { OWN_DEFAULTS } from '@actorlog/config'
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import { type FetchWant, type PlannedFetch, ReplicaFetchPlan } from '@actorlog/replication'
 import {
   type Actor,

@@ -1,7 +1,7 @@
 // The messages of the fetch room: whole Fetch requests, of consumers and of other brokers, and notifications from
 // partitions that there is something to read.
 import type { Uuid } from '@actorlog/bytes'
-import type { FetchRequest, FetchResponseInput } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequest, FetchResponseInput } from '@actorlog/protocol/client'
 import type { FetchTarget, PartitionChange } from '@actorlog/replication'
 import type { Block } from '@actorlog/runtime'
 import type { PartitionFetched } from './partition-protocol.ts'

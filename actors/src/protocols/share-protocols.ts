@@ -4,10 +4,10 @@
 //                 group-shard ─▶
 import type { Uuid } from '@actorlog/bytes'
 import type {
+  ShareAcknowledgeRequest,
   ShareFetchRequest,
   ShareFetchResponseInput,
-} from '@actorlog/protocol/client/78-share-fetch'
-import type { ShareAcknowledgeRequest } from '@actorlog/protocol/client/79-share-acknowledge'
+} from '@actorlog/protocol/client'
 import type { StateCall, StateResult } from '@actorlog/share-groups'
 import type { CoordinatorProtocol } from './coordinator-protocol.ts'
 

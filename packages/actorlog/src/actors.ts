@@ -1,10 +1,10 @@
 // `actorlog/actors`: actors, pools, entities, workflows and processors.
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+import { wrapSources } from '@actorlog/io-node/sources'
 
 // At the import, since a module that follows may copy a function: `const { randomUUID } = require('node:crypto')`.
 wrapSources()
 
-export { System, type SystemOptions } from '@actorlog/cluster-api/actors/system'
+export { System, type SystemOptions } from '@actorlog/cluster-api/actors'
 export {
   type ActorColumn,
   type ActorContext,

@@ -43,21 +43,25 @@ export {
   type TransactionOffsets,
   topic,
 } from '@actorlog/client'
-export type { Actors, StalledActor } from '@actorlog/cluster-api/cluster/actors'
-export type { AddOptions, DrainOptions } from '@actorlog/cluster-api/cluster/broker-change-options'
+export type {
+  Actors,
+  Chaos,
+  ClusterEvent,
+  ClusterOptions,
+  Fault,
+  StalledActor,
+  Until,
+} from '@actorlog/cluster-api'
+export { Cluster, ConnectedCluster } from '@actorlog/cluster-api'
 export type {
   AddedBroker,
+  AddOptions,
   BrokerProgress,
+  DrainedBroker,
+  DrainOptions,
   RemovedBroker,
-} from '@actorlog/cluster-api/cluster/broker-changes'
-export type { DrainedBroker } from '@actorlog/cluster-api/cluster/broker-moves'
-export type { Chaos, Fault } from '@actorlog/cluster-api/cluster/chaos'
-export { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-export type { ClusterOptions } from '@actorlog/cluster-api/cluster/cluster-options'
-export { ConnectedCluster } from '@actorlog/cluster-api/cluster/connected-cluster'
-export type { ClusterEvent } from '@actorlog/cluster-api/cluster/event-stream'
-export type { Until } from '@actorlog/cluster-api/cluster/until'
-export { codec, type RegistryCodecOptions } from '@actorlog/cluster-api/schemas/codec'
-export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
-export type { HttpAccess } from '@actorlog/http-api/serve'
-export type { ResetOptions } from '@actorlog/operations/reset-options'
+} from '@actorlog/cluster-api/brokers'
+export { codec, type RegistryCodecOptions } from '@actorlog/cluster-api/schemas'
+export type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector'
+export type { HttpAccess } from '@actorlog/http-api'
+export type { ResetOptions } from '@actorlog/operations'

@@ -1,5 +1,5 @@
 // `actorlog/jest`: the reporter that gives `exec` the span of each test.
-import { JestReporter } from '@actorlog/test-traces/reporters/jest'
+import { JestReporter } from '@actorlog/test-traces/jest'
 
 export { JestReporter }
 

@@ -3,9 +3,7 @@
 import { createHook } from 'node:async_hooks'
 import { EventEmitter } from 'node:events'
 import { isMainThread } from 'node:worker_threads'
-import { NodeTestSpans } from '@actorlog/test-traces/reporters/node-test-spans'
-import { SPANS_VARIABLE } from '@actorlog/test-traces/reporters/span-line'
-import { SpanWriter } from '@actorlog/test-traces/reporters/span-writer'
+import { NodeTestSpans, SPANS_VARIABLE, SpanWriter } from '@actorlog/test-traces/node-test'
 
 /** A process that a test starts inherits the runner's flags and variables, but is no test file. */
 const IN_FILE_VARIABLE = 'ACTORLOG_SPANS_IN_TEST_FILE'

@@ -4,22 +4,25 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { setTimeout } from 'node:timers/promises'
 import { eventually } from '@actorlog/assert/eventually'
+import { allCommands } from '@actorlog/cli/help'
+import type { Io } from '@actorlog/cli/io'
+import type { Expected, Row } from '@actorlog/cli/testing'
 import {
   type BrokenCluster,
   brokenCluster,
+  COMMAND_ROWS,
+  NOT_CALLED,
+  ROUTE_ROWS,
+  runAttended,
+  runCommand,
   STATES,
   type State,
-} from '@actorlog/cli/fixtures/broken-cluster'
-import { COMMAND_ROWS, WITHOUT_CLUSTER } from '@actorlog/cli/fixtures/command-rows'
-import type { Expected, Row } from '@actorlog/cli/fixtures/outage-rows'
-import { NOT_CALLED, ROUTE_ROWS } from '@actorlog/cli/fixtures/route-rows'
-import { allCommands } from '@actorlog/cli/help/command-tree'
-import type { Io } from '@actorlog/cli/io'
-import { runAttended, runCommand } from '@actorlog/cli/testing/command-in-process'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { scriptTable } from '@actorlog/container-stand-in/kafka-scripts/script-table'
-import { routes } from '@actorlog/http-api/control/routes'
-import { groupLag } from '@actorlog/operations/groups/lag'
+  WITHOUT_CLUSTER,
+} from '@actorlog/cli/testing'
+import { Cluster } from '@actorlog/cluster-api'
+import { scriptTable } from '@actorlog/container-stand-in/scripts'
+import { routes } from '@actorlog/http-api/testing'
+import { groupLag } from '@actorlog/operations/groups'
 import t from 'tap'
 
 t.setTimeout(600_000)

@@ -11,18 +11,16 @@ export {
   workload,
 } from '@actorlog/chaos/scenario'
 export {
+  program,
   type SimFinding,
   type SimOptions,
   type SimOutcome,
   SimulationError,
-  sim,
-  simTest,
-} from '@actorlog/cluster-api/sim/sim'
-export {
-  program,
   type Span,
   type Subject,
   type Swarm,
+  sim,
+  simTest,
   swarm,
-} from '@actorlog/cluster-api/sim/subject'
+} from '@actorlog/cluster-api/sim'
 export type { ProgramContext } from '@actorlog/simulator'

@@ -1,5 +1,5 @@
 // `actorlog/vitest`: the reporter that gives `exec` the span of each test.
-import { VitestReporter } from '@actorlog/test-traces/reporters/vitest'
+import { VitestReporter } from '@actorlog/test-traces/vitest'
 
 export { VitestReporter }
 

@@ -1,7 +1,7 @@
 // Reads the feature levels of a data directory without opening its metadata log, which would write to it.
 import { MalformedError, Reader } from '@actorlog/bytes'
 import { FileError, type Files } from '@actorlog/io-interfaces'
-import { featureLevelRecord } from '@actorlog/protocol/metadata/12-feature-level'
+import { featureLevelRecord } from '@actorlog/protocol/metadata'
 import { RecordBatch, readRecords } from '@actorlog/records'
 import { metadataFiles, wholeBatches } from './stored-metadata.ts'
 

@@ -3,7 +3,7 @@
 import type { LocalClusterOptions } from '@actorlog/broker'
 import type { ClusterPlan } from '@actorlog/chaos/plan'
 import type { CallOptions, Client, ClientOptions } from '@actorlog/client'
-import type { Fault, FaultSpec } from '@actorlog/fault-injector/fault'
+import type { Fault, FaultSpec } from '@actorlog/fault-injector'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import type { Environment } from './process-system.ts'
 

@@ -2,13 +2,15 @@
 
 import { compileScenario, readScenario, type Scenario } from '@actorlog/chaos/scenario'
 import { encodeRequest, encodeResponse, errorCodes } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
+import {
+  consumerGroupHeartbeatApi,
+  fetchApi,
+  joinGroupApi,
+  metadataApi,
+  offsetFetchApi,
+  produceApi,
+  shareFetchApi,
+} from '@actorlog/protocol/client'
 import { encodeSubscription } from '@actorlog/protocol/consumer-protocol'
 import { BatchBuilder } from '@actorlog/records'
 import t, { containing } from 'tap'

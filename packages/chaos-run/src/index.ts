@@ -7,7 +7,7 @@ export {
   type FileAddress,
   type MongoAddress,
   type ServerAddress,
-} from '@actorlog/chaos/scenario/address'
+} from '@actorlog/chaos/scenario'
 export { CHECKS } from './checks/all.ts'
 export {
   type CommandFailure,

@@ -3,7 +3,7 @@
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t, { containing } from 'tap'
 import { runAttended, runCommand, type Said } from './testing/command-in-process.ts'
 import { CommandHome } from './testing/command-line.ts'

@@ -1,6 +1,6 @@
 // A command's failure that names its exit code.
 
-import { type ErrorDetail, ExplainedError } from '@actorlog/user-io/explained-error'
+import { type ErrorDetail, ExplainedError } from '@actorlog/user-io'
 import { exitCodes } from './exit-codes.ts'
 
 /** Everything except the first line. */

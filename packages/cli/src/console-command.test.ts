@@ -2,7 +2,7 @@
 
 import { once } from 'node:events'
 import { PassThrough } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 import { main } from './testing/whole-main.ts'

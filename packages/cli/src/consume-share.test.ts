@@ -1,6 +1,6 @@
 // `consume --share`, and the group commands on share groups.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 

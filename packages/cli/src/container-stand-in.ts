@@ -1,10 +1,10 @@
 // What the commands need of the package that stands in for containers. That package builds on the command line, so
 // the program passes it in.
 
-import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import type { FactsSource } from '@actorlog/cluster-history/facts/facts-source'
+import type { Cluster } from '@actorlog/cluster-api'
+import type { FactsSource } from '@actorlog/cluster-history/facts'
 import type { LogLine } from '@actorlog/telemetry'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import type { ContainersResult } from './exec/container-outcomes.ts'
 import type { Globals } from './globals.ts'
 import type { Io } from './io.ts'

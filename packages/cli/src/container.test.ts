@@ -1,7 +1,7 @@
 // A running cluster with what a container gives it: variables, secret files, racks and an address for the console.
 import { request } from 'node:http'
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 import { CommandHome } from './testing/command-line.ts'

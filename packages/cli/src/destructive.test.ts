@@ -1,7 +1,7 @@
 // Calls that delete, move or overwrite take no default from what they do not understand.
 
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t, { containing } from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 

@@ -1,6 +1,6 @@
 // Dead letters and blocked messages, as the command line and the console's routes list, retry and skip them.
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import { entity, System } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'

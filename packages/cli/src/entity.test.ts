@@ -1,6 +1,6 @@
 // One kind of entity, as the command line, the console and /metrics show it.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import { entity, System } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'

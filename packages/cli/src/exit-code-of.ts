@@ -1,7 +1,7 @@
 // Which exit code an error leads to.
 
 import { ActorlogError } from '@actorlog/client'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 import { CommandError } from './command-error.ts'
 import { exitCodes } from './exit-codes.ts'
 

@@ -1,6 +1,6 @@
 // The commands for groups, with a consumer group (KIP-848).
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand, type Said } from './testing/command-in-process.ts'
 

@@ -2,8 +2,8 @@
 // turns with us on such directories in test/compatibility/directories.
 import { appendFileSync, readdirSync, statSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import type { ClusterOptions } from '@actorlog/cluster-api/cluster/cluster-options'
+import type { ClusterOptions } from '@actorlog/cluster-api'
+import { Cluster } from '@actorlog/cluster-api'
 import { encodeBatch } from '@actorlog/metadata'
 import t, { containing } from 'tap'
 import { startOptions } from './start/start-flags.ts'

@@ -1,7 +1,7 @@
 // Our own client, commands and simulator on a cluster with the Kafka version 3.9. Apache Kafka judges its responses in
 // test/compatibility/differences.
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 

@@ -2,7 +2,7 @@
 
 import { eventually } from '@actorlog/assert/eventually'
 import { searchSize } from '@actorlog/assert/long-tests'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t, { containing } from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 

@@ -2,7 +2,7 @@
 // stderr. An unknown value is `-` or null, with a warning. Missing items have no mark, so they change the exit code.
 
 import type { Client } from '@actorlog/client'
-import { type PartialAnswer, type PartialCall, Unavailable } from '@actorlog/operations/unavailable'
+import { type PartialAnswer, type PartialCall, Unavailable } from '@actorlog/operations'
 import { CommandError } from './command-error.ts'
 import type { RunFile } from './control/run-file.ts'
 import { exitCodes } from './exit-codes.ts'

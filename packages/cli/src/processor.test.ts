@@ -1,9 +1,9 @@
 // `actorlog processor`, and what the commands for groups and health say of a program with blocked keys.
 import { eventually } from '@actorlog/assert/eventually'
 import { type Codec, type Topic, topic } from '@actorlog/client'
-import { System } from '@actorlog/cluster-api/actors/system'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { codec } from '@actorlog/cluster-api/schemas/codec'
+import { Cluster } from '@actorlog/cluster-api'
+import { System } from '@actorlog/cluster-api/actors'
+import { codec } from '@actorlog/cluster-api/schemas'
 import { RefusalError } from '@actorlog/runtime/actors'
 import { entity, processor, workflow } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'

@@ -1,8 +1,8 @@
 // `produce` and `consume` with input as people give it, and as kcat and Kafka's tools spell it.
 
 import { PassThrough, Readable } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { offsetRange, offsetRanges } from '@actorlog/operations/records/offset-range'
+import { Cluster } from '@actorlog/cluster-api'
+import { offsetRange, offsetRanges } from '@actorlog/operations/records'
 import t from 'tap'
 import { runAttended, runCommand } from './testing/command-in-process.ts'
 

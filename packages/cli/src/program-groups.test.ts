@@ -1,6 +1,6 @@
 // A change of the offsets of a processor, an entity or a workflow would have no effect, so our commands refuse it.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import { entity, processor, System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'

@@ -1,8 +1,8 @@
 // Commands and routes that read their change back show the new state, while brokers are kept from learning of it.
 import { join } from 'node:path'
 import { awaitMetadata } from '@actorlog/broker'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { until } from '@actorlog/cluster-api/stateful/fixtures/processing'
+import { Cluster } from '@actorlog/cluster-api'
+import { until } from '@actorlog/cluster-api/testing'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 

@@ -2,17 +2,19 @@
 
 import { Readable } from 'node:stream'
 import { RecordHeaders } from '@actorlog/client'
-import { fromJson, toJson } from '@actorlog/operations/records/bytes-text'
-import { offsetRange, offsetRanges } from '@actorlog/operations/records/offset-range'
-import { recordFilter } from '@actorlog/operations/records/record-filter'
 import {
+  fromJson,
   kcatFields,
   kcatLine,
+  offsetRange,
+  offsetRanges,
   parseRecordLine,
   type RawConsumedRecord,
   recordFields,
-} from '@actorlog/operations/records/record-line'
-import { jsonLine } from '@actorlog/user-io/text/json'
+  recordFilter,
+  toJson,
+} from '@actorlog/operations/records'
+import { jsonLine } from '@actorlog/user-io/text'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { inputRecords } from './records/input-records.ts'

@@ -1,5 +1,5 @@
 // A journal holds the text of a refusal, and commands show it redacted.
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import { RefusalError } from '@actorlog/runtime/actors'
 import { System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'

@@ -3,8 +3,8 @@
 
 import type { Client } from '@actorlog/client'
 import { startTimer } from '@actorlog/io-node'
-import { propertiesInVariables } from '@actorlog/listeners/client-variables'
-import { mayBeOutage, outagesText } from '@actorlog/operations/unavailable'
+import { propertiesInVariables } from '@actorlog/listeners/clients'
+import { mayBeOutage, outagesText } from '@actorlog/operations'
 import { CommandError } from './command-error.ts'
 import type { ClientSettings } from './connection/client-settings.ts'
 import { expectRunning, findProjectLife } from './control/find-running.ts'

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t, { containing } from 'tap'
 import { opensJson } from './records/open-json.ts'
 import { runAttended, runCommand } from './testing/command-in-process.ts'

@@ -1,7 +1,7 @@
 // `consume` does not look complete behind an open transaction, and `produce` writes nothing that expires at once.
 
 import { PassThrough } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runAttended, type Said } from './testing/command-in-process.ts'
 

@@ -2,7 +2,7 @@
 import { mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { Readable } from 'node:stream'
-import { readTextOrStdin } from '@actorlog/user-io/input/text-file'
+import { readTextOrStdin } from '@actorlog/user-io/input'
 import { checkedName, dataFolder, runFolder, shortPath } from '@actorlog/user-io/state-folder'
 import t from 'tap'
 import { usageError } from './command-error.ts'

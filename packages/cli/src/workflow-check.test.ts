@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import { Client } from '@actorlog/client'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import {
   acceptDifferences,
   checkWorkflow,

@@ -1,6 +1,6 @@
 // The runs of one workflow, as the command line and the console's routes show and change them.
 import { eventually } from '@actorlog/assert/eventually'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import { System, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'

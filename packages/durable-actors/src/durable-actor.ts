@@ -12,8 +12,8 @@ import {
   actor as plainActor,
   streamsOf,
 } from '@actorlog/runtime/actors'
-import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import type { VersionOptions } from '@actorlog/stateful-engine/state/versions'
+import type { TopicOptions } from '@actorlog/stateful-engine/cluster'
+import type { VersionOptions } from '@actorlog/stateful-engine/state'
 import * as onDemand from './on-demand.ts'
 import { SNAPSHOT_EVERY } from './snapshot-schedule.ts'
 

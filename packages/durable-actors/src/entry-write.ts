@@ -1,10 +1,10 @@
 // The transaction that appends entries to a journal, with what the snapshot topic must know of them.
 import type { Transaction } from '@actorlog/client'
-import type { RecoveredPartition } from '@actorlog/stateful-engine/cluster/recovery'
 import type {
   EndedCommit,
+  RecoveredPartition,
   TransactionSize,
-} from '@actorlog/stateful-engine/cluster/transaction-size'
+} from '@actorlog/stateful-engine/cluster'
 import type { JournalActor, OpenedJournal } from './journal-recovery.ts'
 import type { Write } from './journal-writer.ts'
 import { type Entry, entryIn, headersOf } from './records.ts'

@@ -1,6 +1,6 @@
 // The time and chance of `apply`. Its clocks show a time that is stored with the event.
-import type { Reading, ReplayedSources } from '@actorlog/io-node/sources/current'
-import { callWithSources } from '@actorlog/io-node/sources/swapped'
+import type { Reading, ReplayedSources } from '@actorlog/io-node/sources'
+import { callWithSources } from '@actorlog/io-node/sources'
 import type { JournalSettings } from './replay.ts'
 
 /** One for each event that is applied. */

@@ -1,6 +1,6 @@
 // Which states a snapshot is known to keep exactly.
 
-import { serializeChecking } from '@actorlog/stateful-engine/state/serialize-value'
+import { serializeChecking } from '@actorlog/stateful-engine/state'
 import t from 'tap'
 import { ExactCopies } from './exact-copies.ts'
 

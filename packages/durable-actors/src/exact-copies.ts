@@ -3,7 +3,7 @@
 
 import { isDeepStrictEqual, types } from 'node:util'
 import { kindOf, type ValueKind } from '@actorlog/io-node/value-kinds'
-import type { ObjectCheck } from '@actorlog/stateful-engine/state/storable'
+import type { ObjectCheck } from '@actorlog/stateful-engine/state'
 
 const EXACT_KINDS: readonly ValueKind[] = ['map', 'set', 'date', 'temporal']
 

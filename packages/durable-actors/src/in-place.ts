@@ -1,6 +1,6 @@
 // Puts a state that was read back into the object that an instance has had, which its callbacks may still use.
 import { types } from 'node:util'
-import { isPlainObject, partsOf } from '@actorlog/stateful-engine/state/storable'
+import { isPlainObject, partsOf } from '@actorlog/stateful-engine/state'
 
 /** Returns `live` with the fields of `state`. Returns `state` itself if only that object can be the state. */
 export function inPlaceOf(live: unknown, state: unknown): unknown {

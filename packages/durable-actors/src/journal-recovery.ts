@@ -2,16 +2,15 @@
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Client, Producer } from '@actorlog/client'
 import { ActorError, type ActorOutcome } from '@actorlog/runtime/actors'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
 import {
+  discard,
   type RecoveredPartition,
   type TakeOver,
   takeOver,
-} from '@actorlog/stateful-engine/cluster/recovery'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { discard } from '@actorlog/stateful-engine/cluster/transactions'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
+  warn,
+} from '@actorlog/stateful-engine/cluster'
+import { canonicalHash, deserializeValue } from '@actorlog/stateful-engine/state'
 import { EntrySpans, type StoredSpans, skipperOf } from './entry-spans.ts'
 import { JournalTopics } from './journal-topics.ts'
 import { JournalWatch } from './journal-watch.ts'

@@ -4,13 +4,16 @@ import { partitionOfKey } from '@actorlog/bytes'
 import { type Client, type NewTopic, readUpTo } from '@actorlog/client'
 import { snapshotsOf } from '@actorlog/client/library-topics'
 import { invalid } from '@actorlog/runtime/actors'
-import { checkOwnTopic, sizeFor } from '@actorlog/stateful-engine/cluster/own-topics'
 import {
+  checkOwnTopic,
+  optionsFor,
+  partitionsOf,
   retentionLimits,
   SMALL_COMPACTED_SEGMENTS,
-} from '@actorlog/stateful-engine/cluster/topic-needs'
-import { optionsFor, type TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import { partitionsOf, type TopicIdentity } from '@actorlog/stateful-engine/cluster/topics'
+  sizeFor,
+  type TopicIdentity,
+  type TopicOptions,
+} from '@actorlog/stateful-engine/cluster'
 import { INDEXED } from './records.ts'
 import { readValues, writeValue } from './single-values.ts'
 import { SnapshotReader } from './snapshot-reader.ts'

@@ -4,10 +4,10 @@ import type { Client } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
 import {
   deletedError,
+  findTopic,
   unlessDeleted,
   type WrittenTopic,
-} from '@actorlog/stateful-engine/cluster/deleted-topics'
-import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
+} from '@actorlog/stateful-engine/cluster'
 
 /** After a shorter pause the offsets tell, which costs no request. */
 const IDLE_MS = 1000

@@ -7,8 +7,7 @@
 // Fencing decides a transaction in doubt for good, so the journal then shows its outcome.
 import type { Transaction } from '@actorlog/client'
 import { codeOf, messageOf, type Thread } from '@actorlog/runtime/actors'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import { discard, type Transacted, transact } from '@actorlog/stateful-engine/cluster/transactions'
+import { discard, type Transacted, transact, warnOnce } from '@actorlog/stateful-engine/cluster'
 import type { JournalAccess, JournalActor, OpenedJournal } from './journal-recovery.ts'
 import { Repeats } from './repeats.ts'
 

@@ -1,7 +1,7 @@
 // The journal of one actor in a Kafka topic. Handlers do not wait for it: while one transaction commits, the entries of
 // later messages collect for the next, and only the replies and tells wait.
 
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+import { wrapSources } from '@actorlog/io-node/sources'
 import { isImmutable } from '@actorlog/io-node/value-kinds'
 import {
   ActorError,
@@ -13,18 +13,24 @@ import {
   messageOf,
   type Thread,
 } from '@actorlog/runtime/actors'
-import { isExpiredId } from '@actorlog/stateful-engine/cluster/recovery'
 import {
   allowingBreakpoints,
   clientOf,
+  isExpiredId,
   systemIdOf,
+  TransactionSize,
   warn,
-} from '@actorlog/stateful-engine/cluster/thread-client'
-import { TransactionSize } from '@actorlog/stateful-engine/cluster/transaction-size'
-import { checkEqual, checkUnshared, ownState } from '@actorlog/stateful-engine/state/constants'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { serializeState, serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
-import { checkStorable, partsOf } from '@actorlog/stateful-engine/state/storable'
+} from '@actorlog/stateful-engine/cluster'
+import {
+  checkEqual,
+  checkStorable,
+  checkUnshared,
+  deserializeValue,
+  ownState,
+  partsOf,
+  serializeState,
+  serializeValue,
+} from '@actorlog/stateful-engine/state'
 import { type Entries, EntryWrite } from './entry-write.ts'
 import { EventSources } from './event-sources.ts'
 import { applyNew } from './guarded-apply.ts'

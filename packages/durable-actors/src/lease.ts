@@ -2,7 +2,7 @@
 // the journal. An answer without a write needs a confirmation that began less than LEASE_MS before it, and a successor
 // lets that time pass before its first write. So no answer lacks a change that the successor has committed.
 import { type Client, identityOf, type Producer } from '@actorlog/client'
-import { TRANSACTION_TIMEOUT_MS } from '@actorlog/stateful-engine/cluster/transactions'
+import { TRANSACTION_TIMEOUT_MS } from '@actorlog/stateful-engine/cluster'
 
 /** Longer would save requests, and delay the first write after a take-over. */
 const LEASE_MS = 50

@@ -18,10 +18,14 @@
 import { isDeepStrictEqual } from 'node:util'
 import type { Codec } from '@actorlog/client'
 import { checkNoHiddenData } from '@actorlog/runtime/actors'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
-import { type Shape, shapeHeaders, shapeIn } from '@actorlog/stateful-engine/state/versions'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import {
+  deserializeValue,
+  type Shape,
+  serializeValue,
+  shapeHeaders,
+  shapeIn,
+} from '@actorlog/stateful-engine/state'
 
 /** An event by the topic's codec, as JSON, or serialized; or a whole state, serialized. */
 export type Encoding = 'codec' | 'json' | 'v8' | 'state'

@@ -1,6 +1,6 @@
 // The events that a recovery has applied. They may have put a constant into the state, which `apply` can tell from its
 // copy in a snapshot. A second replay shows that, since only a constant is then in both states. Pure.
-import { serializeChecking } from '@actorlog/stateful-engine/state/serialize-value'
+import { serializeChecking } from '@actorlog/stateful-engine/state'
 import { ExactCopies } from './exact-copies.ts'
 import { type Encoded, sizeOfEntries } from './records.ts'
 import { bytesOf, type ReplaySettings, replayOn } from './replayed-state.ts'

@@ -2,8 +2,7 @@
 import { ActorlogError } from '@actorlog/client'
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import type { Thread } from '@actorlog/runtime/actors'
-import { isExpiredId } from '@actorlog/stateful-engine/cluster/recovery'
-import { doorsOfThread, sleep } from '@actorlog/stateful-engine/cluster/thread-client'
+import { doorsOfThread, isExpiredId, sleep } from '@actorlog/stateful-engine/cluster'
 
 /** What an expired id or a transaction's timeout gives, and a new producer cures; and an error without a reason. */
 const CURABLE: readonly string[] = [

@@ -3,15 +3,15 @@
 
 import type { Codec, NewTopic } from '@actorlog/client'
 import { invalid } from '@actorlog/runtime/actors'
-import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
+import type { TopicOptions } from '@actorlog/stateful-engine/cluster'
 import {
   checkVersion,
+  deserializeValue,
+  isPlainObject,
   type Shape,
   upgraded,
   type Versioning,
-} from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/state'
 import { applyStored } from './guarded-apply.ts'
 import { decodeEntry, type Entry, type Snapshot } from './records.ts'
 import { RecoveredEvents } from './recovered-events.ts'

@@ -5,14 +5,14 @@
 // ask still succeeds. The actor then runs on without snapshots, with a warning.
 import { areEqualValues } from '@actorlog/io-node/inspect-values'
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { serializeChecking } from '@actorlog/stateful-engine/state/serialize-value'
+import { warn } from '@actorlog/stateful-engine/cluster'
 import {
   checkStorable,
+  deserializeValue,
   encodeStorable,
   type ObjectCheck,
-} from '@actorlog/stateful-engine/state/storable'
+  serializeChecking,
+} from '@actorlog/stateful-engine/state'
 import { EventSources } from './event-sources.ts'
 import { ExactCopies } from './exact-copies.ts'
 import { guardOf } from './guarded-apply.ts'

@@ -1,6 +1,6 @@
 // Single values in a snapshot topic, outside transactions: they are written and read without fencing anybody.
 import { ActorlogError, type Client, readUpTo, type TopicPartition } from '@actorlog/client'
-import { DELIVERY_TIMEOUT_MS, discard } from '@actorlog/stateful-engine/cluster/transactions'
+import { DELIVERY_TIMEOUT_MS, discard } from '@actorlog/stateful-engine/cluster'
 import { hasKey, textOf } from './records.ts'
 
 const END = Buffer.from('end')

@@ -1,8 +1,7 @@
 // A read through the index gives what a read of the whole partition gives, and passes few records.
 import { equal } from 'node:assert/strict'
 import type { Client } from '@actorlog/client'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import type { RecoveredPartition } from '@actorlog/stateful-engine/cluster/recovery'
+import type { RawRecord, RecoveredPartition } from '@actorlog/stateful-engine/cluster'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { KeyOffsets } from './key-offsets.ts'

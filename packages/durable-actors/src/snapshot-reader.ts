@@ -1,8 +1,7 @@
 // Reads the records of one actor from a partition of the snapshots. The first recovery of a thread reads the whole
 // partition and notes where each key lies. Later ones read their own records, and what was written since.
 import type { Client } from '@actorlog/client'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import type { RecoveredPartition } from '@actorlog/stateful-engine/cluster/recovery'
+import type { RawRecord, RecoveredPartition } from '@actorlog/stateful-engine/cluster'
 import { isSameRecord, KeyOffsets, type RecordMark } from './key-offsets.ts'
 import type { Ownership } from './ownership.ts'
 import { type ActorKeys, INDEXED, isOwnerKey, textOf } from './records.ts'

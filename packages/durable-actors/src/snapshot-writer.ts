@@ -1,8 +1,8 @@
 // Stores the snapshots of one instance, each in a transaction of its own: a state that has outgrown a record must not
 // keep the events from being written.
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
+import { warn } from '@actorlog/stateful-engine/cluster'
+import { serializeValue } from '@actorlog/stateful-engine/state'
 import type { JournalActor, OpenedJournal } from './journal-recovery.ts'
 import type { JournalWriter } from './journal-writer.ts'
 import type { Snapshot } from './records.ts'

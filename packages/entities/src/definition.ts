@@ -8,18 +8,16 @@ import {
   type MessagesOf,
   millisOf,
 } from '@actorlog/runtime/actors'
-import { partitionActor } from '@actorlog/stateful-engine/engine/group/partition-actor'
+import { partitionActor } from '@actorlog/stateful-engine/engine'
+import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers'
+import type { EntityDefinition } from '@actorlog/stateful-engine/messages'
+import { checkKind, namesOf, WAITING_MAX } from '@actorlog/stateful-engine/messages'
 import {
   PROGRAM_OPTIONS,
   type ProgramOptions,
   programSettings,
-} from '@actorlog/stateful-engine/engine/program/program-options'
-import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
-import { WAITING_MAX } from '@actorlog/stateful-engine/messages/limits'
-import type { EntityDefinition } from '@actorlog/stateful-engine/messages/ref'
-import { checkKind, namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { checkState } from '@actorlog/stateful-engine/state/initial-state'
-import { type VersionOptions, versioningOf } from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/program'
+import { checkState, type VersionOptions, versioningOf } from '@actorlog/stateful-engine/state'
 import type { EntityContext } from './handler/context.ts'
 import { EntityLogic, type Extend } from './partition/entity-logic.ts'
 import { type EntityHandlerOptions, type EntitySettings, handlersOf } from './settings.ts'

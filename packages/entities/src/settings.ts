@@ -6,10 +6,10 @@ import {
   RETRY,
   type Retry,
   retryOf,
-} from '@actorlog/stateful-engine/handlers/retry'
-import { RETRY_MS } from '@actorlog/stateful-engine/messages/limits'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
-import type { Versioning } from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/handlers'
+import type { Kind } from '@actorlog/stateful-engine/messages'
+import { RETRY_MS } from '@actorlog/stateful-engine/messages'
+import type { Versioning } from '@actorlog/stateful-engine/state'
 
 /** The options of one handler. */
 export interface EntityHandlerOptions {

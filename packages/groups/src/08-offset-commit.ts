@@ -7,7 +7,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   OffsetCommitRequestPartition,
   OffsetCommitRequestTopic,
-} from '@actorlog/protocol/client/08-offset-commit'
+} from '@actorlog/protocol/client'
 import type { OffsetCommitValue } from '@actorlog/protocol/group'
 import type { CallOf } from './call.ts'
 import { type GroupRecord, type OffsetKey, offsetRecord } from './group-record.ts'

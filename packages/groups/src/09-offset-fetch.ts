@@ -9,7 +9,7 @@ import type {
   OffsetFetchResponseInput,
   OffsetFetchResponsePartitionsInput,
   OffsetFetchResponseTopicsInput,
-} from '@actorlog/protocol/client/09-offset-fetch'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { Committed } from './committed-state.ts'
 import { hasTopicId, type OffsetKey } from './group-record.ts'

@@ -5,7 +5,7 @@ import type {
   LeaveGroupRequest,
   LeaveGroupRequestMemberIdentity,
   LeaveGroupResponseInput,
-} from '@actorlog/protocol/client/13-leave-group'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { ClassicGroup } from './classic-group.ts'
 import { leaveConsumerGroup } from './consumer/classic-members.ts'

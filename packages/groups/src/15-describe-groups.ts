@@ -1,6 +1,6 @@
 // DescribeGroups: state and members.  v6  GROUP_ID_NOT_FOUND with a message; before, an unknown group is Dead
 import { errorCodes } from '@actorlog/protocol'
-import type { DescribeGroupsResponseDescribedGroupInput } from '@actorlog/protocol/client/15-describe-groups'
+import type { DescribeGroupsResponseDescribedGroupInput } from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { Shard } from './shard.ts'
 

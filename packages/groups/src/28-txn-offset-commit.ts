@@ -6,7 +6,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   TxnOffsetCommitRequest,
   TxnOffsetCommitResponseInput,
-} from '@actorlog/protocol/client/28-txn-offset-commit'
+} from '@actorlog/protocol/client'
 import { valueFault } from './08-offset-commit.ts'
 import type { CallOf } from './call.ts'
 import { type GroupRecord, offsetRecord } from './group-record.ts'

@@ -5,7 +5,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   ConsumerGroupHeartbeatRequest,
   ConsumerGroupHeartbeatResponseInput,
-} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import { Change } from './consumer/change.ts'
 import { type ConsumerGroup, consumerGroupOf } from './consumer/consumer-group.ts'

@@ -3,7 +3,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   ConsumerGroupDescribeResponseAssignmentInput,
   ConsumerGroupDescribeResponseDescribedGroupInput,
-} from '@actorlog/protocol/client/69-consumer-group-describe'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import { consumerGroupOf } from './consumer/consumer-group.ts'
 import { isClassic } from './consumer/member.ts'

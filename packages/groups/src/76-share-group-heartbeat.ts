@@ -4,7 +4,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   ShareGroupHeartbeatRequest,
   ShareGroupHeartbeatResponseInput,
-} from '@actorlog/protocol/client/76-share-group-heartbeat'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { Shard } from './shard.ts'
 import {

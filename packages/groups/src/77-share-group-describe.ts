@@ -1,6 +1,6 @@
 // ShareGroupDescribe: the members of share groups, and their partitions.
 import { errorCodes } from '@actorlog/protocol'
-import type { ShareGroupDescribeResponseDescribedGroupInput } from '@actorlog/protocol/client/77-share-group-describe'
+import type { ShareGroupDescribeResponseDescribedGroupInput } from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { Shard } from './shard.ts'
 import { notFoundError, type ShareGroupError, shareGroupOf } from './share/share-group.ts'

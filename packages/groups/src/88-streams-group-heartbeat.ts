@@ -2,7 +2,7 @@
 // reports the tasks that it runs, returns those that it should run, and leaves. Null fields mean "as before".
 //   v1  a recovery lag of 64 bits · the status for missing client tags
 import { errorCodes } from '@actorlog/protocol'
-import type { StreamsGroupHeartbeatRequest as Request } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import type { StreamsGroupHeartbeatRequest as Request } from '@actorlog/protocol/client'
 import type { CallOf, StreamsHeartbeatResult } from './call.ts'
 import { GroupChange } from './group-change.ts'
 import { groupTombstone } from './group-record.ts'

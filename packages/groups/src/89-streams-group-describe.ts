@@ -3,7 +3,7 @@
 import type {
   StreamsGroupDescribeResponseDescribedGroupInput as Described,
   StreamsGroupDescribeResponseTopologyInput,
-} from '@actorlog/protocol/client/89-streams-group-describe'
+} from '@actorlog/protocol/client'
 import type { CallOf } from './call.ts'
 import type { Fault } from './modern-group.ts'
 import type { Shard } from './shard.ts'

@@ -3,86 +3,48 @@
 import type { Uuid } from '@actorlog/bytes'
 import type { GroupConfig, KafkaVersion, Timing } from '@actorlog/config'
 import type {
-  OffsetCommitRequest,
-  OffsetCommitResponseInput,
-} from '@actorlog/protocol/client/08-offset-commit'
-import type {
-  OffsetFetchRequest,
-  OffsetFetchResponseInput,
-} from '@actorlog/protocol/client/09-offset-fetch'
-import type {
-  JoinGroupRequest,
-  JoinGroupResponseInput,
-} from '@actorlog/protocol/client/11-join-group'
-import type {
-  HeartbeatRequest,
-  HeartbeatResponseInput,
-} from '@actorlog/protocol/client/12-heartbeat'
-import type {
-  LeaveGroupRequest,
-  LeaveGroupResponseInput,
-} from '@actorlog/protocol/client/13-leave-group'
-import type {
-  SyncGroupRequest,
-  SyncGroupResponseInput,
-} from '@actorlog/protocol/client/14-sync-group'
-import type {
-  DescribeGroupsRequest,
-  DescribeGroupsResponseInput,
-} from '@actorlog/protocol/client/15-describe-groups'
-import type {
-  ListGroupsRequest,
-  ListGroupsResponseInput,
-} from '@actorlog/protocol/client/16-list-groups'
-import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
-import type {
-  TxnOffsetCommitRequest,
-  TxnOffsetCommitResponseInput,
-} from '@actorlog/protocol/client/28-txn-offset-commit'
-import type {
-  DeleteGroupsRequest,
-  DeleteGroupsResponseInput,
-} from '@actorlog/protocol/client/42-delete-groups'
-import type {
-  OffsetDeleteRequest,
-  OffsetDeleteResponseInput,
-} from '@actorlog/protocol/client/47-offset-delete'
-import type {
-  ConsumerGroupHeartbeatRequest,
-  ConsumerGroupHeartbeatResponseInput,
-} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import type {
-  ConsumerGroupDescribeRequest,
-  ConsumerGroupDescribeResponseInput,
-} from '@actorlog/protocol/client/69-consumer-group-describe'
-import type {
-  ShareGroupHeartbeatRequest,
-  ShareGroupHeartbeatResponseInput,
-} from '@actorlog/protocol/client/76-share-group-heartbeat'
-import type {
-  ShareGroupDescribeRequest,
-  ShareGroupDescribeResponseInput,
-} from '@actorlog/protocol/client/77-share-group-describe'
-import type {
-  StreamsGroupHeartbeatRequest,
-  StreamsGroupHeartbeatResponseInput,
-} from '@actorlog/protocol/client/88-streams-group-heartbeat'
-import type {
-  StreamsGroupDescribeRequest,
-  StreamsGroupDescribeResponseInput,
-} from '@actorlog/protocol/client/89-streams-group-describe'
-import type {
-  DescribeShareGroupOffsetsRequest,
-  DescribeShareGroupOffsetsResponseInput,
-} from '@actorlog/protocol/client/90-describe-share-group-offsets'
-import type {
   AlterShareGroupOffsetsRequest,
   AlterShareGroupOffsetsResponseInput,
-} from '@actorlog/protocol/client/91-alter-share-group-offsets'
-import type {
+  ConsumerGroupDescribeRequest,
+  ConsumerGroupDescribeResponseInput,
+  ConsumerGroupHeartbeatRequest,
+  ConsumerGroupHeartbeatResponseInput,
+  CreateTopicsRequestCreatableTopic,
+  DeleteGroupsRequest,
+  DeleteGroupsResponseInput,
   DeleteShareGroupOffsetsRequest,
   DeleteShareGroupOffsetsResponseInput,
-} from '@actorlog/protocol/client/92-delete-share-group-offsets'
+  DescribeGroupsRequest,
+  DescribeGroupsResponseInput,
+  DescribeShareGroupOffsetsRequest,
+  DescribeShareGroupOffsetsResponseInput,
+  HeartbeatRequest,
+  HeartbeatResponseInput,
+  JoinGroupRequest,
+  JoinGroupResponseInput,
+  LeaveGroupRequest,
+  LeaveGroupResponseInput,
+  ListGroupsRequest,
+  ListGroupsResponseInput,
+  OffsetCommitRequest,
+  OffsetCommitResponseInput,
+  OffsetDeleteRequest,
+  OffsetDeleteResponseInput,
+  OffsetFetchRequest,
+  OffsetFetchResponseInput,
+  ShareGroupDescribeRequest,
+  ShareGroupDescribeResponseInput,
+  ShareGroupHeartbeatRequest,
+  ShareGroupHeartbeatResponseInput,
+  StreamsGroupDescribeRequest,
+  StreamsGroupDescribeResponseInput,
+  StreamsGroupHeartbeatRequest,
+  StreamsGroupHeartbeatResponseInput,
+  SyncGroupRequest,
+  SyncGroupResponseInput,
+  TxnOffsetCommitRequest,
+  TxnOffsetCommitResponseInput,
+} from '@actorlog/protocol/client'
 
 /** One marker of a WriteTxnMarkers request. */
 export interface TxnMarkerRequest {

@@ -7,7 +7,7 @@
 // Dead, the final state, is a group that was deleted or unloaded.
 import { assert } from '@actorlog/assert'
 import { MalformedError } from '@actorlog/bytes'
-import type { JoinGroupResponseMemberInput } from '@actorlog/protocol/client/11-join-group'
+import type { JoinGroupResponseMemberInput } from '@actorlog/protocol/client'
 import { decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import type { GroupMetadataValue } from '@actorlog/protocol/group'
 import {

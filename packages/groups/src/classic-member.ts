@@ -1,7 +1,9 @@
 // One member of a classic group. Soft state, except for what the record of each generation contains.
 
-import type { JoinGroupRequestProtocol } from '@actorlog/protocol/client/11-join-group'
-import type { DescribeGroupsResponseDescribedGroupMemberInput } from '@actorlog/protocol/client/15-describe-groups'
+import type {
+  DescribeGroupsResponseDescribedGroupMemberInput,
+  JoinGroupRequestProtocol,
+} from '@actorlog/protocol/client'
 import type { GroupMetadataValueMemberMetadata } from '@actorlog/protocol/group'
 
 /** A request that is answered later. */

@@ -2,7 +2,7 @@
 
 import { sometimes } from '@actorlog/assert'
 import { errorCodes } from '@actorlog/protocol'
-import type { JoinGroupResponseInput } from '@actorlog/protocol/client/11-join-group'
+import type { JoinGroupResponseInput } from '@actorlog/protocol/client'
 import type { ClassicGroup } from './classic-group.ts'
 import { type ClassicMember, NO_BYTES, type Parked } from './classic-member.ts'
 import { groupRecord } from './group-record.ts'

@@ -2,8 +2,7 @@
 // clients.
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { groupConfig, NO_LAYERS } from '@actorlog/config'
-import type { OffsetCommitRequestTopic } from '@actorlog/protocol/client/08-offset-commit'
-import type { JoinGroupResponseInput } from '@actorlog/protocol/client/11-join-group'
+import type { JoinGroupResponseInput, OffsetCommitRequestTopic } from '@actorlog/protocol/client'
 import type { GroupMetadataValue } from '@actorlog/protocol/group'
 import type { CallOf, GroupApiName, GroupResponses, GroupSettings, TopicDirectory } from './call.ts'
 import { GroupCoordinator } from './coordinator.ts'

@@ -5,7 +5,7 @@
 //   ----
 //   anna: joined 1 as anna-u1, leads, range of anna-u1
 import { KAFKA_ERRORS } from '@actorlog/protocol'
-import type { JoinGroupResponseInput } from '@actorlog/protocol/client/11-join-group'
+import type { JoinGroupResponseInput } from '@actorlog/protocol/client'
 import type { GroupResponses } from './call.ts'
 import type { GroupEffect } from './effects.ts'
 import type { GroupRecord } from './group-record.ts'

@@ -4,7 +4,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { KafkaVersion } from '@actorlog/config'
 import type { JwtOptions } from '@actorlog/io-interfaces'
 import { KeyStoreError, readTrustAnchors } from '@actorlog/io-node/key-stores'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile } from '@actorlog/user-io/input'
 import { inlinePem } from './inline-pem.ts'
 import { ListenerError, type ListenerSettings } from './listener-settings.ts'
 

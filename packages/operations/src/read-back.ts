@@ -1,7 +1,7 @@
 // For commands and routes that change metadata and then read it: waits until the brokers show the change.
 
 import type { Admin, CallOptions, ConfigDescription, MetadataChange } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 
 const READ_BACK_MS = 5_000
 

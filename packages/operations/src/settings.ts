@@ -3,7 +3,7 @@
 import type { ConfigChange } from '@actorlog/client'
 import type { Catalogue } from '@actorlog/config'
 import type { SettingOwner } from '@actorlog/config/setting-warnings'
-import { usageError } from '@actorlog/user-io/explained-error'
+import { usageError } from '@actorlog/user-io'
 
 /** Parses `key=value` words. */
 export async function settingsOf(

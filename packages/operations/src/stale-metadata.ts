@@ -2,7 +2,7 @@
 // stays so. Commands that show or judge leaders therefore ask the brokers too.
 
 import type { Admin, TopicDescription } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 
 const BROKER_MS = 5_000
 

@@ -1,7 +1,7 @@
 // Collects what is missing from an answer, and says it in one line.
 
 import type { ActorlogError, Admin, CallOptions } from '@actorlog/client'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { someOf } from '@actorlog/user-io/text'
 
 /** The options of a call that returns what can be had. */
 export interface PartialCall extends CallOptions {

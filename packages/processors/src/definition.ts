@@ -11,19 +11,11 @@ import {
   limitOf,
   millisOf,
 } from '@actorlog/runtime/actors'
-import {
-  partitionActor,
-  type RunnableDefinition,
-} from '@actorlog/stateful-engine/engine/group/partition-actor'
-import type { Program } from '@actorlog/stateful-engine/engine/program/program'
-import {
-  PROGRAM_OPTIONS,
-  programSettings,
-} from '@actorlog/stateful-engine/engine/program/program-options'
-import { RETRY, retryOf } from '@actorlog/stateful-engine/handlers/retry'
-import { checkState } from '@actorlog/stateful-engine/state/initial-state'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
-import { versioningOf } from '@actorlog/stateful-engine/state/versions'
+import { partitionActor, type RunnableDefinition } from '@actorlog/stateful-engine/engine'
+import { RETRY, retryOf } from '@actorlog/stateful-engine/handlers'
+import type { Program } from '@actorlog/stateful-engine/program'
+import { PROGRAM_OPTIONS, programSettings } from '@actorlog/stateful-engine/program'
+import { checkState, isPlainObject, versioningOf } from '@actorlog/stateful-engine/state'
 import {
   checkNamesLength,
   type NamedWriters,

@@ -12,19 +12,20 @@ import type {
 } from '@actorlog/client'
 import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { Handlers, KeyContext, ServiceContext } from '@actorlog/runtime/actors'
-import type { ProgramOptions } from '@actorlog/stateful-engine/engine/program/program-options'
-import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
 import type {
   AnyHandlers,
+  EntityRetryOptions,
   EntityTimer,
   EntityTimers,
-} from '@actorlog/stateful-engine/handlers/timers'
-import type { EntityDefinition, EntityRef } from '@actorlog/stateful-engine/messages/ref'
+} from '@actorlog/stateful-engine/handlers'
 import type {
+  EntityDefinition,
+  EntityRef,
   ToldWorkflow,
   WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
-import type { VersionOptions } from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/messages'
+import type { ProgramOptions } from '@actorlog/stateful-engine/program'
+import type { VersionOptions } from '@actorlog/stateful-engine/state'
 import type { RepartitionKey } from './records/repartition-record.ts'
 import type { TimeWindow } from './records/windows.ts'
 import type { Table } from './tables/table-reader.ts'

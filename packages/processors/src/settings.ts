@@ -2,9 +2,9 @@
 
 import type { AnyTopic } from '@actorlog/client'
 import type { DateOrInstant } from '@actorlog/io-interfaces'
-import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import type { Retry } from '@actorlog/stateful-engine/handlers/retry'
-import type { Versioning } from '@actorlog/stateful-engine/state/versions'
+import type { TopicOptions } from '@actorlog/stateful-engine/cluster'
+import type { Retry } from '@actorlog/stateful-engine/handlers'
+import type { Versioning } from '@actorlog/stateful-engine/state'
 import type { Declaration } from './records/declaration.ts'
 import type { Windowing } from './records/windows.ts'
 import type { TopicWriters } from './records/writers.ts'

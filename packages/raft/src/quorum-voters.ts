@@ -1,5 +1,5 @@
 // The control records that list the voters in the log (kraft.version 1, KIP-853).
-import type { VotersRecord, VotersRecordVoter } from '@actorlog/protocol/client/voters-record'
+import type { VotersRecord, VotersRecordVoter } from '@actorlog/protocol/client'
 import { decodeControlBody, votersRecord } from '@actorlog/protocol/control-bodies'
 import { controlTypeOf, type LogRecord } from '@actorlog/records'
 

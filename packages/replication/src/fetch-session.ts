@@ -13,7 +13,7 @@
 // A follower does not need a new high watermark at once. It is postponed until the partition's next records, so that a
 // batch costs one read and one message to the replica, not two of each; without records, it goes out after one wait.
 import type { Uuid } from '@actorlog/bytes'
-import type { FetchRequestFetchPartition } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequestFetchPartition } from '@actorlog/protocol/client'
 
 /** What a reader requests of one partition. The two other fields are the quorum's. */
 export type FetchWant = Omit<FetchRequestFetchPartition, 'replicaDirectoryId' | 'highWatermark'>

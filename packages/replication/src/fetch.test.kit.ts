@@ -1,5 +1,5 @@
 // Fetch requests of one topic, for the fetch session tests.
-import type { FetchRequest, FetchRequestFetchPartition } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequest, FetchRequestFetchPartition } from '@actorlog/protocol/client'
 import type { FetchFinding, FetchSession, FetchTarget } from './fetch-session.ts'
 import type { FetchContext, OpenedFetch } from './fetch-sessions.ts'
 

@@ -1,6 +1,6 @@
 // Fetches between two brokers: the follower's fetch plan against the leader's sessions.
 import { errorCodes } from '@actorlog/protocol'
-import type { FetchRequestFetchPartition } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequestFetchPartition } from '@actorlog/protocol/client'
 import * as fc from 'fast-check'
 import t from 'tap'
 import type { FetchRead } from './delayed-fetch.ts'

@@ -1,6 +1,6 @@
 // The tally must not need a step for each signal that has waited, or a slow cluster's simulation takes minutes.
 
-import { TALLY_ID, tallyOf } from '@actorlog/simulator/library/workloads/workflow-tally'
+import { TALLY_ID, tallyOf } from '@actorlog/simulator/library'
 import { runSystemTest } from '@actorlog/with-system'
 import t from 'tap'
 

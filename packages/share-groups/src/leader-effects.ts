@@ -1,7 +1,7 @@
 // Inputs and outputs of the share partitions that a broker leads: what they read of the broker, and their effects.
 import type { Uuid } from '@actorlog/bytes'
 import type { Millis } from '@actorlog/io-interfaces'
-import type { ShareFetchResponseInput } from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchResponseInput } from '@actorlog/protocol/client'
 import type { DeadLetterCause } from './dead-letter-batch.ts'
 import type { DeadLetterPolicy, DeadLetterTopic } from './dead-letter-topic.ts'
 import type { AbortedTransaction } from './log-batches.ts'

@@ -4,7 +4,7 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   ShareFetchResponseInput,
   ShareFetchResponsePartitionDataInput,
-} from '@actorlog/protocol/client/78-share-fetch'
+} from '@actorlog/protocol/client'
 import type { ShareBroker } from './leader-effects.ts'
 import { viewsOf } from './log-batches.ts'
 import type { AcquiredRecords, Acquisition, ShareError } from './share-partition.ts'

@@ -3,8 +3,7 @@
 import type { Uuid } from '@actorlog/bytes'
 import { Due, type Millis, TimerHeap } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
-import type { ShareFetchRequest } from '@actorlog/protocol/client/78-share-fetch'
-import type { ShareAcknowledgeRequest } from '@actorlog/protocol/client/79-share-acknowledge'
+import type { ShareAcknowledgeRequest, ShareFetchRequest } from '@actorlog/protocol/client'
 import { areValid } from './acknowledgements.ts'
 import { DetachedWriters } from './detached-writers.ts'
 import type {

@@ -1,10 +1,7 @@
 // A broker for tests: the real manager and the real coordinator around one log, a manual clock, and writes that can be
 // held back.
 import { errorCodes } from '@actorlog/protocol'
-import type {
-  ShareFetchRequest,
-  ShareFetchResponseInput,
-} from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchRequest, ShareFetchResponseInput } from '@actorlog/protocol/client'
 import { BatchBuilder, type BatchFields, RecordBatch } from '@actorlog/records'
 import type { DeadLetterPolicy, DeadLetterTopic } from './dead-letter-topic.ts'
 import type {

@@ -2,21 +2,21 @@
 // goes by the position in its changelog. The offsets of its group only show how far it is.
 import type { Client, PartialOptions } from '@actorlog/client'
 import { kindOfGroup, processorNames } from '@actorlog/client/library-topics'
-import { decodeFrontier } from '@actorlog/processors/records/origin'
+import { decodeFrontier } from '@actorlog/processors/tools'
 import { codeOf } from '@actorlog/runtime/actors'
-import { findTopic, type TopicIdentity } from '@actorlog/stateful-engine/cluster/topics'
-import type { Progress } from '@actorlog/stateful-engine/engine/store/read-changelog'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { lookUpOptions } from '@actorlog/stateful-engine/tools/availability'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
+import { findTopic, type TopicIdentity } from '@actorlog/stateful-engine/cluster'
+import type { Progress } from '@actorlog/stateful-engine/engine'
+import { namesOf } from '@actorlog/stateful-engine/messages'
 import {
   firstProgress,
   type LookUp,
+  lookUpOptions,
   readProgresses,
   sumOf,
   unlessForeign,
-} from '@actorlog/stateful-engine/tools/stored-progress'
-import { workflowOfKind } from '@actorlog/workflows/store/kind'
+  withinLimits,
+} from '@actorlog/stateful-engine/tools'
+import { workflowOfKind } from '@actorlog/workflows/tools'
 
 /** The program that a group belongs to. */
 export interface GroupProgram {

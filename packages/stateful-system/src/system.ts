@@ -4,10 +4,9 @@ import { resolve } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import type { CallOptions, Client, Duration } from '@actorlog/client'
 import { OPENTELEMETRY } from '@actorlog/client/telemetry-registration'
-import type { Caller } from '@actorlog/entities/calls/caller'
-import type { EntityIdOptions, EntityIdPage } from '@actorlog/entities/tools/ids'
-import type { ProcessorDefinition } from '@actorlog/processors/definition'
-import type { ProcessorReader, StateReader } from '@actorlog/processors/reading/state-reader'
+import type { Caller } from '@actorlog/entities'
+import type { EntityIdOptions, EntityIdPage } from '@actorlog/entities/tools'
+import type { ProcessorDefinition, ProcessorReader, StateReader } from '@actorlog/processors'
 import {
   System as ActorSystem,
   type SystemOptions as ActorSystemOptions,
@@ -21,17 +20,26 @@ import {
   type SystemParts,
   startParts,
 } from '@actorlog/runtime/actors'
-import type { ClusterConnection } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Member, RunningProcessor } from '@actorlog/stateful-engine/engine/group/member'
-import type { RunnableDefinition } from '@actorlog/stateful-engine/engine/group/partition-actor'
-import type { ProgramView } from '@actorlog/stateful-engine/engine/group/program-view'
-import type { EntityDefinition, EntityRef } from '@actorlog/stateful-engine/messages/ref'
-import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
-import type { WorkflowRef } from '@actorlog/workflows/ref'
-import type { WorkflowAcceptance } from '@actorlog/workflows/tools/accept'
-import type { WorkflowCheck, WorkflowCheckOptions } from '@actorlog/workflows/tools/check'
-import type { WorkflowStatus } from '@actorlog/workflows/tools/descriptions'
-import type { WorkflowRuns } from '@actorlog/workflows/tools/stored-runs'
+import type { ClusterConnection } from '@actorlog/stateful-engine/cluster'
+import type {
+  Member,
+  ProgramView,
+  RunnableDefinition,
+  RunningProcessor,
+} from '@actorlog/stateful-engine/engine'
+import type {
+  EntityDefinition,
+  EntityRef,
+  WorkflowDefinition,
+} from '@actorlog/stateful-engine/messages'
+import type { WorkflowRef } from '@actorlog/workflows'
+import type {
+  WorkflowAcceptance,
+  WorkflowCheck,
+  WorkflowCheckOptions,
+  WorkflowRuns,
+  WorkflowStatus,
+} from '@actorlog/workflows/tools'
 import * as onDemand from './on-demand.ts'
 
 /** How long `close` waits for open calls to entities. Nobody may be there to answer them. */

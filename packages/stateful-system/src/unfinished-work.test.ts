@@ -1,6 +1,6 @@
 // What the records in a processor's topic of dead letters stand for.
 
-import { deadLetterHeaders } from '@actorlog/stateful-engine/handlers/dead-letters'
+import { deadLetterHeaders } from '@actorlog/stateful-engine/handlers'
 import t from 'tap'
 import { unfinishedWork } from './unfinished-work.ts'
 

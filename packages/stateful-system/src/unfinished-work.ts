@@ -18,22 +18,21 @@ import {
   SPILLED,
   STATE,
   TIMER,
-} from '@actorlog/entities/store/records'
+} from '@actorlog/entities/extension'
 import { latin1, textIn, utf8Of } from '@actorlog/io-node/byte-strings'
-import { BLOCKED, TIMERS } from '@actorlog/processors/records/windows'
-import { blockedRecordIn } from '@actorlog/processors/store/blocked-records'
-import { singleTimerArgs } from '@actorlog/processors/store/key-timers'
+import { BLOCKED, blockedRecordIn, singleTimerArgs, TIMERS } from '@actorlog/processors/tools'
 import { isRefusal, unpackThrown } from '@actorlog/runtime/actors'
+import { PROGRESS, type Progress, progressIn } from '@actorlog/stateful-engine/engine'
+import { REASON } from '@actorlog/stateful-engine/handlers'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 import {
-  PROGRESS,
-  type Progress,
-  progressIn,
-} from '@actorlog/stateful-engine/engine/store/read-changelog'
-import { REASON } from '@actorlog/stateful-engine/handlers/dead-letters'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { causesOf, isFinal } from '@actorlog/workflows/store/final-errors'
-import { workflowOfKind } from '@actorlog/workflows/store/kind'
-import { type Outcome, RunKeys, type RunState } from '@actorlog/workflows/store/records'
+  causesOf,
+  isFinal,
+  type Outcome,
+  RunKeys,
+  type RunState,
+  workflowOfKind,
+} from '@actorlog/workflows/tools'
 
 type Work = Omit<UnfinishedWork, 'owner'>
 

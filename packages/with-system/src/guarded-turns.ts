@@ -4,21 +4,19 @@ import { syncBuiltinESMExports } from 'node:module'
 import { setImmediate } from 'node:timers'
 import timersPromises from 'node:timers/promises'
 import type { ClientDoors } from '@actorlog/client'
-import { unwrapped } from '@actorlog/io-node/sources/wrapped'
+import { unwrapped } from '@actorlog/io-node/sources'
 import { ActorError, codeOf, isError, messageOf, setMessage } from '@actorlog/runtime/actors'
-import { RealHandles } from '@actorlog/simulator/hosted/inside/real-handles'
-import { virtualDate } from '@actorlog/simulator/hosted/inside/virtual-clock'
-import {
-  type PromisedTimers,
-  promisedTimers,
-  timeoutSignal,
-} from '@actorlog/simulator/hosted/inside/virtual-timers'
 import {
   applyOverrides,
   type Override,
   overridesOf,
+  type PromisedTimers,
+  promisedTimers,
+  RealHandles,
+  timeoutSignal,
   timersOf,
-} from '@actorlog/simulator/library/process/turns'
+  virtualDate,
+} from '@actorlog/simulator/world'
 
 /** Node's names of what reaches other programs. */
 const FOREIGN = /TCP|UDP|Connect|GetAddrInfo|ProcessWrap/

@@ -6,13 +6,16 @@ import { compileScenario } from '@actorlog/chaos/scenario'
 import { ActorlogError, type Client, type ClientDoors } from '@actorlog/client'
 import { apiKeyOf } from '@actorlog/protocol'
 import { type ActorEvent, codeOf, isAboutSpeed, messageOf } from '@actorlog/runtime/actors'
-import { unexpectedError } from '@actorlog/simulator/library/checkers/c87-own-errors'
-import { LogRecorder } from '@actorlog/simulator/library/logs/log-recorder'
-import { Service } from '@actorlog/simulator/library/process/service'
-import { type ProcessStage, SimProcess } from '@actorlog/simulator/library/process/sim-process'
-import { FaultInjector } from '@actorlog/simulator/run/fault-injector'
-import { passFor } from '@actorlog/simulator/run/time'
-import { SimWorld } from '@actorlog/simulator/world/sim-world'
+import {
+  FaultInjector,
+  LogRecorder,
+  type ProcessStage,
+  passFor,
+  Service,
+  SimProcess,
+  SimWorld,
+  unexpectedError,
+} from '@actorlog/simulator/world'
 import { System } from '@actorlog/stateful-system'
 import { WRITE } from './draw-faults.ts'
 import { GuardedTurns, type RunGlobals, resumedOutside } from './guarded-turns.ts'

@@ -3,14 +3,15 @@
 import type { Duration } from '@actorlog/client'
 import type { DateOrInstant } from '@actorlog/io-interfaces'
 import type { ServiceContext } from '@actorlog/runtime/actors'
-import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers/retry'
-import type { EntityDefinition, EntityRef } from '@actorlog/stateful-engine/messages/ref'
+import type { EntityRetryOptions } from '@actorlog/stateful-engine/handlers'
 import type {
+  EntityDefinition,
+  EntityRef,
   SignalValue,
   ToldWorkflow,
   ValueArgument,
   WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
+} from '@actorlog/stateful-engine/messages'
 
 /** The argument of a step's function. */
 export interface WorkflowStepContext extends ServiceContext {

@@ -1,8 +1,7 @@
 // `workflow()`: a kind of entity whose handlers are ours, and whose work is the user's function.
 import type { Duration } from '@actorlog/client'
-import { defineKind, NAME, PARTITIONS } from '@actorlog/entities/definition'
-import { HandlerContext } from '@actorlog/entities/handler/context'
-import type { HandlerCall } from '@actorlog/entities/handler/handler-call'
+import { defineKind, HandlerContext, NAME, PARTITIONS } from '@actorlog/entities'
+import type { HandlerCall } from '@actorlog/entities/extension'
 import {
   checkInteger,
   checkKeys,
@@ -10,13 +9,10 @@ import {
   invalid,
   millisOf,
 } from '@actorlog/runtime/actors'
-import {
-  PROGRAM_OPTIONS,
-  type ProgramOptions,
-} from '@actorlog/stateful-engine/engine/program/program-options'
-import { type EntityRetryOptions, RETRY, retryOf } from '@actorlog/stateful-engine/handlers/retry'
-import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '@actorlog/stateful-engine/messages/limits'
-import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
+import { type EntityRetryOptions, RETRY, retryOf } from '@actorlog/stateful-engine/handlers'
+import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages'
+import { checkName, NAME_BYTES_MAX, WAITING_MAX } from '@actorlog/stateful-engine/messages'
+import { PROGRAM_OPTIONS, type ProgramOptions } from '@actorlog/stateful-engine/program'
 import type { WorkflowContext } from './context.ts'
 import { scheduleOf, type WorkflowSchedule } from './decisions/schedule.ts'
 import { isPermanent, Runs } from './partition/runs.ts'

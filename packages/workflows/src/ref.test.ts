@@ -1,6 +1,6 @@
 // A caller gets its result from a partition that is further behind than an ask waits.
 import { ActorError } from '@actorlog/runtime/actors'
-import type { Target } from '@actorlog/stateful-engine/messages/ref'
+import type { Target } from '@actorlog/stateful-engine/messages'
 import t from 'tap'
 import { workflow } from './definition.ts'
 import { workflowRefOf } from './ref.ts'

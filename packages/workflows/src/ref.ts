@@ -1,14 +1,12 @@
 // The address of a run.
 import { ActorError, codeOf, limitOf, storableLimit, type Thread } from '@actorlog/runtime/actors'
-import { doorsOfThread, randomId } from '@actorlog/stateful-engine/cluster/thread-client'
+import { doorsOfThread, randomId } from '@actorlog/stateful-engine/cluster'
 import {
+  checkRun,
   type EntityCallOptions,
   type EntityRef,
   refOf,
   type Sender,
-} from '@actorlog/stateful-engine/messages/ref'
-import {
-  checkRun,
   type SignalValue,
   signalMessage,
   TOKEN_LENGTH,
@@ -16,7 +14,7 @@ import {
   toldWorkflowOf,
   type ValueArgument,
   type WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
+} from '@actorlog/stateful-engine/messages'
 import type { SignalAnswer } from './context.ts'
 import { CONFIRMATION, type Outcome, type ResultAnswer, unwrap } from './store/records.ts'
 import type { WorkflowRun } from './tools/descriptions.ts'

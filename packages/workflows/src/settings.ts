@@ -1,5 +1,5 @@
 // The options of a workflow as its partitions use them.
-import type { Retry } from '@actorlog/stateful-engine/handlers/retry'
+import type { Retry } from '@actorlog/stateful-engine/handlers'
 import type { WorkflowContext } from './context.ts'
 import type { Schedule } from './decisions/schedule.ts'
 

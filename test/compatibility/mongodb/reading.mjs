@@ -2,7 +2,7 @@
 import { deepStrictEqual, equal, match, rejects } from 'node:assert'
 import { databaseAddress } from '@actorlog/chaos-run'
 import { Surveyor } from '@actorlog/chaos-run/stores'
-import { Database } from '@actorlog/chaos-run-live/database/database'
+import { Database } from '@actorlog/chaos-run-live/testing'
 import { Binary, Decimal128, Long, MongoClient, ObjectId, UUID } from 'mongodb'
 import { check } from './check.mjs'
 

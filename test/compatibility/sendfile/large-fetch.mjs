@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { startThreads } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
 import { encodeRequest } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import { threadOfPartition } from '../../../actors/src/view/placement.ts'
 
 export const TOPIC = 'large'

@@ -1,7 +1,6 @@
 // What real clients do only at times, request by request in virtual time, with the whole history that it must give.
 import { Cluster, type HistoryEvent } from '@actorlog/broker'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { fetchApi, metadataApi } from '@actorlog/protocol/client'
 import t from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Account, range } from './account.ts'

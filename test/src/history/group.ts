@@ -1,8 +1,10 @@
 // A group as its clients know it, and what they do to its offsets.
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
-import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
+import {
+  deleteGroupsApi,
+  offsetCommitApi,
+  offsetDeleteApi,
+  offsetFetchApi,
+} from '@actorlog/protocol/client'
 import type { Caller, Place } from './caller.ts'
 
 export type GroupType = 'classic' | 'consumer' | 'share'

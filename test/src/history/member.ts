@@ -1,10 +1,12 @@
 // A simulated member of a group. It sends heartbeats by itself, and accounts for its assignments and its end.
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
+import {
+  consumerGroupHeartbeatApi,
+  heartbeatApi,
+  joinGroupApi,
+  leaveGroupApi,
+  shareGroupHeartbeatApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import {
   decodeAssignment,
   encodeAssignment,

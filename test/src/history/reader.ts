@@ -1,7 +1,5 @@
 // A simulated client that fetches, for a group or for itself, and accounts for each record in the responses.
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
-import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
+import { fetchApi, shareAcknowledgeApi, shareFetchApi } from '@actorlog/protocol/client'
 import { RecordBatch, readRecords } from '@actorlog/records'
 import { range } from './account.ts'
 import type { Answer, Caller, Place } from './caller.ts'

@@ -1,11 +1,13 @@
 // What simulated clients do to topics.
 import { ZERO_UUID } from '@actorlog/bytes'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
-import { deleteRecordsApi } from '@actorlog/protocol/client/21-delete-records'
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
+import {
+  createPartitionsApi,
+  createTopicsApi,
+  deleteRecordsApi,
+  deleteTopicsApi,
+  listOffsetsApi,
+  metadataApi,
+} from '@actorlog/protocol/client'
 import { range } from './account.ts'
 import type { Caller, Place } from './caller.ts'
 

@@ -1,11 +1,13 @@
 // The ways in which simulated clients write.
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
-import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
-import { describeTransactionsApi } from '@actorlog/protocol/client/65-describe-transactions'
+import {
+  addOffsetsToTxnApi,
+  addPartitionsToTxnApi,
+  describeTransactionsApi,
+  endTxnApi,
+  initProducerIdApi,
+  produceApi,
+  txnOffsetCommitApi,
+} from '@actorlog/protocol/client'
 import { BatchBuilder, type BatchFields } from '@actorlog/records'
 import { range } from './account.ts'
 import { type Caller, eventually, type Place } from './caller.ts'

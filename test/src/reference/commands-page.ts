@@ -1,17 +1,17 @@
 // Writes the manual's page of commands, from the same definitions as `--help`.
 
 import { PassThrough } from 'node:stream'
-import { isCommonOption } from '@actorlog/cli/globals'
+import { isCommonOption } from '@actorlog/cli/command-parts'
+import type { HelpSection } from '@actorlog/cli/help'
 import {
+  allCommands,
   commonCommand,
   commonNotes,
   helpSections,
   helpTextOf,
   partsOf,
-} from '@actorlog/cli/help/command-help'
-import { allCommands } from '@actorlog/cli/help/command-tree'
-import type { HelpSection } from '@actorlog/cli/help/help-text'
-import { containerStandIn } from '@actorlog/container-stand-in/stand-in'
+} from '@actorlog/cli/help'
+import { containerStandIn } from '@actorlog/container-stand-in'
 import { type Command, Help, type Option } from 'commander'
 
 const introduction = `# Commands

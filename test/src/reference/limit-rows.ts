@@ -397,7 +397,7 @@ export function limitSections(): Section[] {
         ],
         [
           'Blocked entities of a kind that a calling thread knows of',
-          count('packages/entities/src/store/blockers.ts', 'NOTICES_MAX'),
+          count('packages/entities/src/calls/blockers.ts', 'NOTICES_MAX'),
           'The timeout of an ask does not name the blocking message',
         ],
         [

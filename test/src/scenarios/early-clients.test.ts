@@ -6,7 +6,7 @@ import { eventually } from '@actorlog/assert/eventually'
 import { startThreads } from '@actorlog/broker'
 import { Reader } from '@actorlog/bytes'
 import { encodeRequest, readResponseHeader } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import t from 'tap'
 
 const VERSION = 8

@@ -6,7 +6,7 @@ import { Reader } from '@actorlog/bytes'
 import { Client } from '@actorlog/client'
 import { type File, FileError, type Files, faultyFiles, MemoryFiles } from '@actorlog/io-interfaces'
 import { encodeRequest } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import t from 'tap'
 
 const VALUE = Uint8Array.from({ length: 100_000 }, (_, at) => at % 251)

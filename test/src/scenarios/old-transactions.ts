@@ -2,7 +2,7 @@
 import { once } from 'node:events'
 import { connect } from 'node:net'
 import { encodeRequest } from '@actorlog/protocol'
-import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+import { updateFeaturesApi } from '@actorlog/protocol/client'
 import type { Cluster } from 'actorlog'
 
 /** Lowers `transaction.version` to 0, which the client's admin cannot do. */

@@ -1,16 +1,18 @@
 // What the timing 'fast' shortens and what it leaves alone, in virtual time.
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import {
+  addPartitionsToTxnApi,
+  consumerGroupHeartbeatApi,
+  fetchApi,
+  findCoordinatorApi,
+  heartbeatApi,
+  initProducerIdApi,
+  joinGroupApi,
+  shareFetchApi,
+  shareGroupHeartbeatApi,
+  streamsGroupHeartbeatApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import t, { type Test } from 'tap'
 import type { RawConnection } from './fixtures/raw-connection.ts'
 import { type TimedCluster, timedCluster } from './fixtures/timed-cluster.ts'

@@ -1,11 +1,13 @@
 // Each shortcut of the default timing, beside what the timing 'kafka' does instead, in virtual time.
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
+import {
+  addPartitionsToTxnApi,
+  createTopicsApi,
+  endTxnApi,
+  findCoordinatorApi,
+  initProducerIdApi,
+  metadataApi,
+} from '@actorlog/protocol/client'
 import t from 'tap'
 import type { RawConnection } from './fixtures/raw-connection.ts'
 import { type TimedCluster, timedCluster } from './fixtures/timed-cluster.ts'

@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import type { Address } from '@actorlog/io-interfaces'
 import { encodeRequest } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 
 const FETCH_BYTES = 16 * 1024 * 1024
 /** Like Apache Kafka, a broker keeps a fetch until its wait is over, even if its client has gone. */

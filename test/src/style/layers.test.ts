@@ -69,7 +69,7 @@ const BLIND: Readonly<Record<string, { to: RegExp; why: string }>> = {
   '@actorlog/chaos-run': WORLD_ONLY,
   '@actorlog/stateful-engine': ANY_KAFKA,
   '@actorlog/durable-actors': {
-    to: new RegExp(`${ANY_KAFKA.to.source}|^@actorlog/stateful-engine/(?!state/|cluster/)`),
+    to: new RegExp(`${ANY_KAFKA.to.source}|^@actorlog/stateful-engine/(?!state$|cluster$)`),
     why: "a durable actor is no program of the engine: it shares only the engine's state and cluster",
   },
   '@actorlog/entities': ANY_KAFKA,
@@ -186,6 +186,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
     'engine/input/ engine/commit/',
     'engine/task/',
     'engine/group/',
+    'engine/index.ts',
     'messages/',
     'handlers/ tools/',
   ],
@@ -195,6 +196,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
     'time/ handler/',
     'partition/',
     'definition',
+    'index.ts extension.ts',
   ],
   processors: [
     'records/',
@@ -206,6 +208,7 @@ const PARTS: Readonly<Record<string, readonly string[]>> = {
     'functions/',
     'partition/ reading/ tools/ options',
     'definition',
+    'index.ts',
   ],
   'stateful-system': [
     'open-files.ts system-metrics.ts',

@@ -2,7 +2,7 @@
 // such groups from a run without the option. DescribeGroups does not know them, so they are still described here.
 import { undescribedGroup } from '@actorlog/groups'
 import { errorCodes } from '@actorlog/protocol'
-import { consumerGroupDescribeApi } from '@actorlog/protocol/client/69-consumer-group-describe'
+import { consumerGroupDescribeApi } from '@actorlog/protocol/client'
 import { describeConsumerGroups } from '../69-consumer-group-describe.ts'
 import { type ApiHandler, handler, mapAnswer } from '../api.ts'
 import { disabledProtocol } from '../group-protocols.ts'

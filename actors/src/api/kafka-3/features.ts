@@ -3,7 +3,7 @@
 // levels.
 import { type MetadataImage, metadataVersionOf } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+import { updateFeaturesApi } from '@actorlog/protocol/client'
 import type { Features } from '../18-api-versions.ts'
 import { type ApiHandler, handler } from '../api.ts'
 

@@ -1,7 +1,7 @@
 // ListOffsets v0, which lists the offsets at which segments begin instead of finding a record.
 
 import { errorCodes } from '@actorlog/protocol'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { listOffsetsApi } from '@actorlog/protocol/client'
 import { ListedTimestamp } from '@actorlog/replication'
 import { listOffsetsHandler } from '../02-list-offsets.ts'
 import { type ApiHandler, overriding, roomAsk } from '../api.ts'

@@ -2,8 +2,7 @@
 // These versions have no field for `errorMessage`, so it reaches only the facts of `exec`.
 import { topicByName } from '@actorlog/metadata'
 import { errorCodes } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi, produceApi } from '@actorlog/protocol/client'
 import { RecordBatch } from '@actorlog/records'
 import { produceHandler } from '../00-produce.ts'
 import { fetchHandler } from '../01-fetch.ts'

@@ -2,8 +2,7 @@
 // version and refuses each partition. The responses have no field for `errorMessage`, so it reaches only the facts of
 // `exec`.
 import { errorCodes } from '@actorlog/protocol'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
+import { offsetCommitApi, offsetFetchApi } from '@actorlog/protocol/client'
 import { offsetCommitHandler } from '../08-offset-commit.ts'
 import { offsetFetchHandler } from '../09-offset-fetch.ts'
 import { type ApiHandler, overriding } from '../api.ts'

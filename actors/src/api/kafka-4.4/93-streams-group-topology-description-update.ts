@@ -2,7 +2,7 @@
 // stores it only through a plug-in, and no Java class can be loaded here. So heartbeats never ask for one, and the
 // answer is that of a broker without a plug-in.
 import { errorCodes } from '@actorlog/protocol'
-import { streamsGroupTopologyDescriptionUpdateApi } from '@actorlog/protocol/client/93-streams-group-topology-description-update'
+import { streamsGroupTopologyDescriptionUpdateApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from '../api.ts'
 import { disabledProtocol } from '../group-protocols.ts'
 

@@ -1,5 +1,5 @@
 // UnregisterController, decided by the controller: removes the registration of a controller that will not come back.
-import { unregisterControllerApi } from '@actorlog/protocol/client/94-unregister-controller'
+import { unregisterControllerApi } from '@actorlog/protocol/client'
 import { type ApiHandler, handler } from '../api.ts'
 import { askController } from '../controller-ask.ts'
 

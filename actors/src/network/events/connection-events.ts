@@ -1,9 +1,12 @@
 // Turns the requests and responses of one connection, which it has decoded anyway, into events.
 
 import type { TopicImage } from '@actorlog/metadata'
-import { type ProduceResponseInput, produceApi } from '@actorlog/protocol/client/00-produce'
-import type { FetchRequest } from '@actorlog/protocol/client/01-fetch'
-import type { MetadataRequest, MetadataResponseInput } from '@actorlog/protocol/client/03-metadata'
+import type {
+  FetchRequest,
+  MetadataRequest,
+  MetadataResponseInput,
+} from '@actorlog/protocol/client'
+import { type ProduceResponseInput, produceApi } from '@actorlog/protocol/client'
 import type { CallerEvents } from '../../api/api.ts'
 import { type ClientEventOf, shortened, shortMemberId } from '../../protocols/client-events.ts'
 import type { WaitingRecords } from '../../protocols/fetch-protocol.ts'

@@ -2,20 +2,16 @@
 // group's coordinator reports it.
 import { MalformedError, type Uuid } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import type { FindCoordinatorRequest } from '@actorlog/protocol/client/10-find-coordinator'
 import type {
+  DeleteGroupsResponseInput,
+  FindCoordinatorRequest,
   JoinGroupRequest,
   JoinGroupResponseInput,
-} from '@actorlog/protocol/client/11-join-group'
-import type {
   LeaveGroupRequest,
   LeaveGroupResponseInput,
-} from '@actorlog/protocol/client/13-leave-group'
-import type {
   SyncGroupRequest,
   SyncGroupResponseInput,
-} from '@actorlog/protocol/client/14-sync-group'
-import type { DeleteGroupsResponseInput } from '@actorlog/protocol/client/42-delete-groups'
+} from '@actorlog/protocol/client'
 import { decodeAssignment, decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import {
   type AssignedTopic,

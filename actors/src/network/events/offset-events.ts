@@ -2,15 +2,13 @@
 
 import type { Uuid } from '@actorlog/bytes'
 import type {
+  DeleteRecordsResponseInput,
+  DeleteShareGroupOffsetsResponseInput,
   ListOffsetsRequest,
   ListOffsetsResponseInput,
-} from '@actorlog/protocol/client/02-list-offsets'
-import type {
   OffsetFetchRequest,
   OffsetFetchResponseInput,
-} from '@actorlog/protocol/client/09-offset-fetch'
-import type { DeleteRecordsResponseInput } from '@actorlog/protocol/client/21-delete-records'
-import type { DeleteShareGroupOffsetsResponseInput } from '@actorlog/protocol/client/92-delete-share-group-offsets'
+} from '@actorlog/protocol/client'
 import {
   type ClientEventOf,
   type Place,

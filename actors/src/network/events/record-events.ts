@@ -2,7 +2,7 @@
 // comparisons.
 import type { Uuid } from '@actorlog/bytes'
 import type { TopicImage } from '@actorlog/metadata'
-import type { FetchRequest, FetchResponseInput } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequest, FetchResponseInput } from '@actorlog/protocol/client'
 import { hasRecords } from '../../api/empty-fetches.ts'
 import { type ClientEventOf, type Place, shortened } from '../../protocols/client-events.ts'
 import type { WaitingRecords } from '../../protocols/fetch-protocol.ts'

@@ -1,10 +1,7 @@
 // The events of one connection's ShareFetch requests. The partition's leader reports where a group begins and how its
 // deliveries end, because no request or response says that.
 import type { Uuid } from '@actorlog/bytes'
-import type {
-  ShareFetchRequest,
-  ShareFetchResponseInput,
-} from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchRequest, ShareFetchResponseInput } from '@actorlog/protocol/client'
 import {
   type ClientEventOf,
   type Place,

@@ -1,7 +1,7 @@
 // The events of topics. The metadata says what has changed, and the requests say who has asked for it.
 import type { Uuid } from '@actorlog/bytes'
 import { delta, type MetadataImage } from '@actorlog/metadata'
-import type { MetadataRequest } from '@actorlog/protocol/client/03-metadata'
+import type { MetadataRequest } from '@actorlog/protocol/client'
 import { type BrokerReport, type ClientEventOf, shortened } from '../../protocols/client-events.ts'
 import type { Reporter } from './reporter.ts'
 

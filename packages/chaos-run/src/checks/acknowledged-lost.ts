@@ -1,7 +1,7 @@
 // Why records were lost, and whose fault that is.
 
 import { faultKinds } from '@actorlog/chaos/faults'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { allowsLoss } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'
 import { type LostRecord, lostRecords } from '../facts/lost.ts'

@@ -1,6 +1,6 @@
 // Why a run without violations is no pass: delivery was not checked, the faults met no traffic, or input is left.
 
-import { EXTRA_KINDS, isStore } from '@actorlog/chaos/plan/application'
+import { EXTRA_KINDS, isStore } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { httpWorkloadsOf, servesOnly } from '../facts/accepted.ts'
 import {

@@ -1,7 +1,7 @@
 // Finds in the history why a record has no row or several, and why a row has no record. No request shows the write
 // itself, so a cause is named only where the fetches, the commits and the faults leave no other.
 
-import { isReceiver } from '@actorlog/chaos/plan/application'
+import { isReceiver } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { errorOf } from '@actorlog/protocol'
 import { attemptedTest, type Match, outputAttempts, type Pairing } from '../facts/compare.ts'

@@ -1,6 +1,6 @@
 // What a check is, and what it finds.
 
-import type { Scenario } from '@actorlog/chaos/scenario/scenario'
+import type { Scenario } from '@actorlog/chaos/scenario'
 import { plural } from '@actorlog/io-interfaces/wording'
 import type { CoverageCell } from '../facts/coverage.ts'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'

@@ -1,6 +1,6 @@
 // Dead letters are allowed while a fault lasts. Once it has healed, new inputs must reach their usual output again.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import type { ApplicationEvidence, Located } from '../facts/evidence.ts'
 import { type Disturbance, disturbancesOf } from '../facts/exposure.ts'

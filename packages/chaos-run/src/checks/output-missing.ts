@@ -1,6 +1,6 @@
 // The inputs that the ledger has as lost, and why those that it has as pending or undecided leave a run open.
 
-import { type DeliveryExpectation, isStore } from '@actorlog/chaos/plan/application'
+import { type DeliveryExpectation, isStore } from '@actorlog/chaos/plan'
 import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { deliveriesOf, hasDeletions, type Match, type Pairing } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

@@ -1,6 +1,6 @@
 // A request of an `http` workload that got a 2xx response, and whose id is in no record.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { servesOnly } from '../facts/accepted.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

@@ -1,6 +1,6 @@
 // A send that failed, and was given up.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import { errorOf } from '@actorlog/protocol'
 import { deliveriesOf } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

@@ -1,8 +1,8 @@
 // What the run without faults shows to be in the way of any verdict, each with the line that removes it.
 
-import { isReceiver, isStore } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { databaseAddress } from '@actorlog/chaos/scenario/address'
+import type { Plan } from '@actorlog/chaos/plan'
+import { isReceiver, isStore } from '@actorlog/chaos/plan'
+import { databaseAddress } from '@actorlog/chaos/scenario'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { httpWorkloadsOf } from '../facts/accepted.ts'
 import { fedCount, unusedTopics } from '../facts/backlog.ts'

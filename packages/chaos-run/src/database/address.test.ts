@@ -1,6 +1,6 @@
 // The addresses of databases as real services write them.
 
-import { databaseAddress, serviceAddress } from '@actorlog/chaos/scenario/address'
+import { databaseAddress, serviceAddress } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { withoutSecrets } from '../report/secrets.ts'
 

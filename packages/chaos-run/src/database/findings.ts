@@ -1,6 +1,6 @@
 // Decides what is checked in a database: which tables, columns, counts and sums; and what the user must excuse.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { slowWriterHint } from '../facts/job-interval.ts'
 import type { UncheckedTable } from '../facts/run-plan.ts'

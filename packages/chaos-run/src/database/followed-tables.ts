@@ -1,6 +1,6 @@
 // Decides which tables are followed by their ids, and how many rows each input must have in them.
 
-import type { Where } from '@actorlog/chaos/plan/application'
+import type { Where } from '@actorlog/chaos/plan'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import { type Inputs, placeText, type Trace, traceOf } from './id-places.ts'
 import { combinedQuery, type IdSource, idsQuery, type RowCount } from './queries.ts'

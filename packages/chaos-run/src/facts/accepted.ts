@@ -1,9 +1,8 @@
 // Pairs the requests that the application has accepted with its records.
 
-import { ANYWHERE, HTTP_WORKLOAD, type HttpParams } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { Field } from '@actorlog/chaos/scenario/field'
-import { httpAt } from '@actorlog/chaos/scenario/parse-http'
+import type { Plan } from '@actorlog/chaos/plan'
+import { ANYWHERE, HTTP_WORKLOAD, type HttpParams } from '@actorlog/chaos/plan'
+import { Field, httpAt } from '@actorlog/chaos/scenario'
 import type { ApplicationHistory, DroppedRecord } from '../tap/application-history.ts'
 import type { HttpExchange } from '../tap/http-ledger.ts'
 import { fieldOf, idFinder } from '../tap/record-fields.ts'

@@ -1,7 +1,7 @@
 // The input of a run, and how much of it is left to fetch.
 
-import { isStore } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
+import { isStore } from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { partitionName } from '../tap/events.ts'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'

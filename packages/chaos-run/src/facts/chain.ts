@@ -1,12 +1,7 @@
 // The way of an input through the applications and their outputs, as the nodes and edges of the plan.
 
-import {
-  type HttpParams,
-  isReceiver,
-  isStore,
-  type TablePlan,
-} from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
+import { type HttpParams, isReceiver, isStore, type TablePlan } from '@actorlog/chaos/plan'
 import { needsNoFeed } from '../roles/declared.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { inputTopics, outputTopics } from './backlog.ts'

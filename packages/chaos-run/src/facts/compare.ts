@@ -6,7 +6,7 @@ import {
   type ExtraKind,
   isReceiver,
   isStore,
-} from '@actorlog/chaos/plan/application'
+} from '@actorlog/chaos/plan'
 import { retriedCopies } from '../roles/retried-records.ts'
 import { partitionName } from '../tap/events.ts'
 import type { FinalLog } from '../tap/final-logs.ts'

@@ -1,5 +1,5 @@
 // The same event at two offsets: where it can be judged, and whether the application owes it a single output.
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import type { PartitionReads } from '../tap/reads.ts'
 import { type ApplicationEvidence, type Located, onceForEach } from './evidence.ts'
 import { extrasOf, feedsOf, hasDistinctRecords } from './feed.ts'

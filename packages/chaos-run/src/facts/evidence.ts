@@ -1,6 +1,6 @@
 // What the facts and the checks are derived from.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import type { TopicPartition } from '../tap/events.ts'
 import type { FinalLogs, StoredRecord } from '../tap/final-logs.ts'

@@ -1,7 +1,7 @@
 // Whether a fault of the cluster has brought about what it is for. That it was injected shows nothing yet.
 
 import { faultKind } from '@actorlog/chaos/faults'
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { partitionName } from '../tap/events.ts'
 import { isAcknowledged, type Send } from '../tap/sends.ts'

@@ -1,15 +1,9 @@
 // The records of the `feed` workload.
 
 import { DUPLICATE_EVENT_ID } from '@actorlog/chaos/faults/application'
-import {
-  EXTRA_KINDS,
-  type ExtraKind,
-  FEED_WORKLOAD,
-  type FeedParams,
-} from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { Field } from '@actorlog/chaos/scenario/field'
-import { DEFAULT_VALUE, feedAt } from '@actorlog/chaos/scenario/parse-application'
+import type { Plan } from '@actorlog/chaos/plan'
+import { EXTRA_KINDS, type ExtraKind, FEED_WORKLOAD, type FeedParams } from '@actorlog/chaos/plan'
+import { DEFAULT_VALUE, Field, feedAt } from '@actorlog/chaos/scenario'
 import type { FinalLog, StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf } from '../tap/record-fields.ts'
 import { identityOfText } from '../tap/record-summary.ts'

@@ -1,7 +1,7 @@
 // Completes what the user has left open about stores and HTTP requests, by where the ids arrive without faults. The
 // result then stays as it is, whatever the application does under faults.
 
-import type { RequestOutput } from '@actorlog/chaos/plan/application'
+import type { Plan, RequestOutput, WorkloadPlan } from '@actorlog/chaos/plan'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -9,8 +9,7 @@ import {
   HTTP_WORKLOAD,
   isReceiver,
   isStore,
-} from '@actorlog/chaos/plan/application'
-import type { Plan, WorkloadPlan } from '@actorlog/chaos/plan/plan'
+} from '@actorlog/chaos/plan'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf, pathsOf } from '../tap/record-fields.ts'
 import { compareRequests, httpWorkloadsOf, servesOnly } from './accepted.ts'

@@ -1,6 +1,6 @@
 // Follows the id of a record from one application to the next, wherever each of them puts it.
 
-import { ANYWHERE, type DeliveryExpectation } from '@actorlog/chaos/plan/application'
+import { ANYWHERE, type DeliveryExpectation } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { fieldOf } from '../tap/record-fields.ts'

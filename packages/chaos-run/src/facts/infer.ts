@@ -1,6 +1,6 @@
 // Derives expectations for a run that states none: where the ids of a fed topic appear in others, all of them should.
 
-import { ANYWHERE, type DeliveryExpectation } from '@actorlog/chaos/plan/application'
+import { ANYWHERE, type DeliveryExpectation } from '@actorlog/chaos/plan'
 import { declaredRole } from '../roles/declared.ts'
 import { type Role, rolesOf } from '../roles/roles.ts'
 import type { ApplicationHistory } from '../tap/application-history.ts'

@@ -1,7 +1,7 @@
 // How long a run waits for a job on a timer, and which `--job-interval` it advises if that may have been too short.
 
-import { JOB_INTERVAL_MS } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
+import { JOB_INTERVAL_MS } from '@actorlog/chaos/plan'
 import type { ApplicationEvidence } from './evidence.ts'
 
 /** A timer may be late, and its job takes time. */

@@ -1,8 +1,7 @@
 // Which outputs of the applications have been seen, and which of them no expectation follows.
 
-import type { ServicePlan } from '@actorlog/chaos/plan/application'
-import { isReceiver } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan, ServicePlan } from '@actorlog/chaos/plan'
+import { isReceiver } from '@actorlog/chaos/plan'
 import { roleOption } from '../roles/declared.ts'
 import { isForFailures, rolesOf } from '../roles/roles.ts'
 import { outputTopics } from './backlog.ts'

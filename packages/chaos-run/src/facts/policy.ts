@@ -1,6 +1,6 @@
 // What a run is to do, and what it decides by itself. Only this file knows the kinds of runs: other code
 // asks for the fact that it depends on.
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import type { BatteryPart } from './battery-part.ts'
 
 /** The step after those of the battery, with the faults that a file lists. */

@@ -1,6 +1,6 @@
 // What the run without faults has shown of the applications. The user sees it before any fault, and in the report.
 
-import type { StorePlan, TablePlan, TotalPlan, Where } from '@actorlog/chaos/plan/application'
+import type { StorePlan, TablePlan, TotalPlan, Where } from '@actorlog/chaos/plan'
 
 /** One station on the way of an input. */
 export interface PlanNode {

@@ -1,6 +1,7 @@
 // Divides the run of several applications into one for each, so that the checks judge it alone: what the others have
 // written is its feed, and the part of an expectation that lies between its input and its output is its own.
 
+import type { Plan, WorkloadPlan } from '@actorlog/chaos/plan'
 import {
   ANYWHERE,
   type DeliveryExpectation,
@@ -8,8 +9,7 @@ import {
   FEED_WORKLOAD,
   HTTP_WORKLOAD,
   isStore,
-} from '@actorlog/chaos/plan/application'
-import type { Plan, WorkloadPlan } from '@actorlog/chaos/plan/plan'
+} from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 import { httpWorkloadsOf, servesOnly } from './accepted.ts'
 import { outputTopics } from './backlog.ts'

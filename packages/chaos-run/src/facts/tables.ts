@@ -1,7 +1,6 @@
 // What a run knows of the tables that it has found in a database, beyond their stores and totals.
 
-import type { TablePlan } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan, TablePlan } from '@actorlog/chaos/plan'
 import type { ApplicationEvidence } from './evidence.ts'
 import type { UncheckedTable, Unfollowed } from './run-plan.ts'
 import { type Addend, totalName } from './totals.ts'

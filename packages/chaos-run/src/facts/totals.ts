@@ -1,6 +1,6 @@
 // Compares a total, such as the sum of all balances, with the inputs that add to it.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import type { Output } from '../roles/declared.ts'
 import { retriedCopies } from '../roles/retried-records.ts'
 import { fieldOf, idFinder, pathsOf, type RecordText } from '../tap/record-fields.ts'

@@ -1,5 +1,5 @@
 // The `where` of an expectation: which records it selects, and which one describes an application that filters.
-import type { Condition, Scalar, Where } from '@actorlog/chaos/plan/application'
+import type { Condition, Scalar, Where } from '@actorlog/chaos/plan'
 import { fieldOf, pathsOf, type RecordText } from '../tap/record-fields.ts'
 
 /** A field with more values than this is no category. */

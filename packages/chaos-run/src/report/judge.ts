@@ -1,6 +1,6 @@
 // The entry point of the checks: from the evidence of one run to its verdict.
 
-import type { Expectation } from '@actorlog/chaos/plan/application'
+import type { Expectation } from '@actorlog/chaos/plan'
 import { compileScenario, readScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { findingsOf } from '../checks/all.ts'
 import { doubtsOf, hintsOf, uncheckedOf } from '../checks/doubts.ts'

@@ -1,6 +1,6 @@
 // A report as lines of text. Users' text is not escaped here: each output does that in its own way.
 
-import { type Expectation, isStore } from '@actorlog/chaos/plan/application'
+import { type Expectation, isStore } from '@actorlog/chaos/plan'
 import { plural, seconds } from '@actorlog/io-interfaces/wording'
 import { CHECKS } from '../checks/all.ts'
 import type { ApplicationFinding, ErrorsMet, FaultOutcome } from '../checks/finding.ts'

@@ -1,10 +1,7 @@
 // The report of a run with an application, as plain data; it is the JSON output, and the other formats render it.
 
-import {
-  ERROR_STEPS,
-  SURVIVABLE_ERRORS,
-} from '@actorlog/chaos/faults/application/survivable-errors'
-import type { Aim, Expectation } from '@actorlog/chaos/plan/application'
+import { ERROR_STEPS, SURVIVABLE_ERRORS } from '@actorlog/chaos/faults/application'
+import type { Aim, Expectation } from '@actorlog/chaos/plan'
 import { checksOf, findingsOf } from '../checks/all.ts'
 import { unsureColumns } from '../checks/column-differs.ts'
 import type {

@@ -1,6 +1,6 @@
 // Keeps passwords and tokens out of what a report repeats of the user's input, since reports end up in CI logs.
 
-import { type DatabaseAddress, databaseAddress } from '@actorlog/chaos/scenario/address'
+import { type DatabaseAddress, databaseAddress } from '@actorlog/chaos/scenario'
 import { mayBeSecret, SECRET_ENDING } from '@actorlog/chaos/secret-names'
 import { cutPasswordPattern, passwordPattern, placedPasswordPattern } from './password-forms.ts'
 

@@ -1,11 +1,7 @@
 // The scenario file that would decide an inconclusive run, filled in with what the run saw.
 
-import {
-  type DeliveryExpectation,
-  FEED_WORKLOAD,
-  HTTP_WORKLOAD,
-} from '@actorlog/chaos/plan/application'
-import type { Scenario, ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import { type DeliveryExpectation, FEED_WORKLOAD, HTTP_WORKLOAD } from '@actorlog/chaos/plan'
+import type { Scenario, ScenarioFault } from '@actorlog/chaos/scenario'
 import { mayBeSecret } from '@actorlog/chaos/secret-names'
 import { Document, isCollection, isMap, isPair, isSeq, visit } from 'yaml'
 import { untracedTopics } from '../checks/doubts.ts'

@@ -1,7 +1,7 @@
 // One report from those of a run's applications, in which each finding and doubt names its own.
 
-import { isStore } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
+import { isStore } from '@actorlog/chaos/plan'
 import { traceOf } from '../checks/explain-output.ts'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { ledgerOf } from '../checks/ledger/ledger.ts'

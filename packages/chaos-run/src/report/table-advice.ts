@@ -1,6 +1,6 @@
 // Tells how to leave a table out of the checks, where what a finding has seen in that table may be meant.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import type { ApplicationFinding, HarnessResults } from '../checks/finding.ts'
 import { ANY_COUNT } from '../database/excuses.ts'
 import { outputTopics } from '../facts/backlog.ts'

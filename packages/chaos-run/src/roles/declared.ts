@@ -1,7 +1,6 @@
 // The roles that the user has declared, and what a name suggests where the user has not.
 
-import type { DeclaredRole } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { DeclaredRole, Plan } from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../tap/application-history.ts'
 
 const DEAD_LETTERS =

@@ -1,7 +1,7 @@
 // Gives each topic, table and collection that an application writes its role. A declaration wins. Otherwise the content
 // decides: a dead letter holds enough of its input to process it again, and an id alone is a notice.
 
-import { type DeclaredRole, isStore } from '@actorlog/chaos/plan/application'
+import { type DeclaredRole, isStore } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import { inputTopics, outputTopics } from '../facts/backlog.ts'
 import { deliveriesOf, outputAttempts } from '../facts/compare.ts'

@@ -1,6 +1,6 @@
 // Leads from a stored row back to the inputs that it was written for. A dead letter holds the input, and not the row.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import { type ApplicationEvidence, type Located, onceForEach } from '../facts/evidence.ts'
 import type { StoredRecord } from '../tap/final-logs.ts'
 import { idFinder } from '../tap/record-fields.ts'

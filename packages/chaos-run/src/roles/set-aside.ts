@@ -1,6 +1,6 @@
 // What the roles mean for inputs that lack their result. The ledger asks this for records, requests and totals.
 
-import { type DeliveryExpectation, isStore } from '@actorlog/chaos/plan/application'
+import { type DeliveryExpectation, isStore } from '@actorlog/chaos/plan'
 import type { Accepted } from '../facts/accepted.ts'
 import type { Match } from '../facts/compare.ts'
 import type { ApplicationEvidence } from '../facts/evidence.ts'

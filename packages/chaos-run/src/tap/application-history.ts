@@ -1,7 +1,7 @@
 // Records one run of an application: its traffic from the tap, and the events of the harness. Independent of whether
 // time is real or simulated.
 
-import { type Aim, ANYWHERE, type Expectation } from '@actorlog/chaos/plan/application'
+import { type Aim, ANYWHERE, type Expectation } from '@actorlog/chaos/plan'
 import type { WorkReader } from '@actorlog/client/library-topics'
 import { errorCodes } from '@actorlog/protocol'
 import { Activity } from './activity.ts'

@@ -1,25 +1,25 @@
 // Turns the requests that matter to the checks, and their responses, into events.
 import type { Reader } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
-import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
 import {
+  consumerGroupHeartbeatApi,
+  deleteTopicsApi,
+  endTxnApi,
+  fetchApi,
+  initProducerIdApi,
+  joinGroupApi,
+  listOffsetsApi,
+  metadataApi,
+  offsetCommitApi,
+  offsetFetchApi,
+  produceApi,
   type ShareAcknowledgeRequest,
   shareAcknowledgeApi,
-} from '@actorlog/protocol/client/79-share-acknowledge'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+  shareFetchApi,
+  shareGroupHeartbeatApi,
+  streamsGroupHeartbeatApi,
+  txnOffsetCommitApi,
+} from '@actorlog/protocol/client'
 import { decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
 import { forEachBatch, type LogRecord, RecordBatch, readRecords } from '@actorlog/records'
 import {

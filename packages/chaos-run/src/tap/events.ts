@@ -1,8 +1,8 @@
 // What happens in a run with an application: its requests as brokers see them, and what the harness and the cluster do.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
+import type { Aim } from '@actorlog/chaos/plan'
 import type { Peer } from '@actorlog/io-interfaces'
-import type { StreamsGroupHeartbeatRequestTopology } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import type { StreamsGroupHeartbeatRequestTopology } from '@actorlog/protocol/client'
 import type { LogRecord } from '@actorlog/records'
 
 /** One partition of a topic. */

@@ -2,8 +2,7 @@
 import type { ClientDoors } from '@actorlog/client'
 import type { Receiver, Socket } from '@actorlog/io-interfaces'
 import { encodeResponse } from '@actorlog/protocol'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
+import { apiVersionsApi, heartbeatApi } from '@actorlog/protocol/client'
 import t from 'tap'
 import { Wire } from './connections-wire.ts'
 

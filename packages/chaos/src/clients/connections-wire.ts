@@ -7,13 +7,13 @@ import { Reader } from '@actorlog/bytes'
 import type { ClientDoors } from '@actorlog/client'
 import type { Address, Receiver, Socket } from '@actorlog/io-interfaces'
 import { type Api, encodeRequest, readResponseHeader, splitFrames } from '@actorlog/protocol'
-import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
 import {
   type ApiVersionsRequestInput,
   type ApiVersionsResponse,
   apiVersionsApi,
-} from '@actorlog/protocol/client/18-api-versions'
-import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
+  saslAuthenticateApi,
+  saslHandshakeApi,
+} from '@actorlog/protocol/client'
 import type { CallEnd, CallFailure, CallOptions, Dialect } from './caller.ts'
 
 /** Calls that are queued or in flight on one connection; further ones end as `unsent`. */

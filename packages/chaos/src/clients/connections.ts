@@ -7,7 +7,7 @@ import {
   type MetadataRequestInput,
   type MetadataResponse,
   metadataApi,
-} from '@actorlog/protocol/client/03-metadata'
+} from '@actorlog/protocol/client'
 import type { Removal } from '../world/hook.ts'
 import type { CallEnd, Caller, CallOptions, ClusterAnswer, Dialect } from './caller.ts'
 import { type Sent, Wire, type WireApi, type WireOptions } from './connections-wire.ts'

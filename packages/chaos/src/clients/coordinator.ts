@@ -1,6 +1,6 @@
 // Finds the coordinator of one group on demand, and forgets it when it has moved.
 import { type Api, errorCodes } from '@actorlog/protocol'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
+import { findCoordinatorApi } from '@actorlog/protocol/client'
 import type { CallEnd, CallOptions, ClientParts } from './caller.ts'
 
 const GROUP = 0

@@ -1,6 +1,6 @@
 // A Produce request with one batch for one partition, and what its errors mean.
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceRequestInput } from '@actorlog/protocol/client/00-produce'
+import type { ProduceRequestInput } from '@actorlog/protocol/client'
 import type { Caller } from './caller.ts'
 
 /** The first version that names topics by their ids. */

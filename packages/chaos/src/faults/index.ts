@@ -48,3 +48,4 @@ assert(byId.size === faultKinds.length, 'each kind of fault has an id of its own
 export function faultKind(idOrName: string): AnyFaultKind | undefined {
   return byId.get(idOrName) ?? faultKinds.find(({ name }) => name === idOrName)
 }
+export { rewritten } from './protocol/rewrite.ts'

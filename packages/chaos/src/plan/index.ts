@@ -2,24 +2,37 @@
 export {
   AIMS,
   type Aim,
+  ANYWHERE,
   type ApplicationPlan,
   type CommandExpectation,
+  type Condition,
+  type DatabasePlan,
+  type DeclaredRole,
   type DeliveryExpectation,
+  EXTRA_KINDS,
   type Expectation,
+  type ExtraKind,
   FEED_WORKLOAD,
   type FeedParams,
   FIRST_NUMBER_MAX,
   HTTP_WORKLOAD,
   type HttpParams,
+  isReceiver,
+  isStore,
+  JOB_INTERVAL_MS,
   PORT_PLACEHOLDER,
+  type RequestOutput,
   ROLES,
+  type Scalar,
   type ServicePlan,
   type StorePlan,
   type TablePlan,
   type TotalPlan,
+  type Where,
 } from './application.ts'
 export type { Json, JsonFields } from './json.ts'
 export { pick } from './pick.ts'
+export type { AimedInput } from './plan.ts'
 export {
   type ClusterPlan,
   type HealingPlan,

@@ -1,6 +1,6 @@
 // `acl check` against a running cluster, and the warnings of `acl create`.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
 import { type AccessQuestion, answerText, checkAccess } from './acl-check.ts'

@@ -9,7 +9,7 @@ import {
   ResourceType,
 } from '@actorlog/access'
 import { type Acl, ActorlogError, type Admin, type CallOptions } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import { supportsKafka44 } from './supports-kafka-4.4.ts'
 

@@ -2,8 +2,7 @@
 
 import { isIP } from 'node:net'
 import type { Acl, AclFilter, AclOperation, AclResourceType } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -1,9 +1,7 @@
 // Formats actors, threads and traced messages for a terminal.
 
 import type { ActorCrash, ActorInfo, ActorState, ThreadInfo, TracedMessage } from '@actorlog/broker'
-import { jsonLine, prettyJson } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, plural, prettyJson, printable } from '@actorlog/user-io/text'
 import { table } from '../output/table.ts'
 
 /** Paths are whole, so that they can be pasted; a child follows its parent. */

@@ -7,8 +7,7 @@ import type {
   ActorState,
   TracedMessage,
 } from '@actorlog/broker'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { expectControl } from '../control/find-control.ts'
 import { follow, type Operation, operate } from '../control/operations-client.ts'

@@ -1,6 +1,6 @@
 // `actorlog api-versions`: the API versions that a broker supports.
 
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

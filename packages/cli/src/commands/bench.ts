@@ -2,10 +2,9 @@
 
 import { randomBytes } from 'node:crypto'
 import { type Client, type ProducerOptions, SendBatchError } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { watchEnds } from '@actorlog/operations/records/read-bounds'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
+import { partitionName } from '@actorlog/operations'
+import { watchEnds } from '@actorlog/operations/records'
+import { jsonLine, plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { nanoid } from 'nanoid'
 import { usageError } from '../command-error.ts'

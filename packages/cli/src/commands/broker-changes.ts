@@ -8,9 +8,8 @@ import {
   type BrokerProgress,
   movesOf,
   removeBroker,
-} from '@actorlog/cluster-api/cluster/broker-changes'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
+} from '@actorlog/cluster-api/brokers'
+import { jsonLine, plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { expectStarted } from '../control/find-control.ts'

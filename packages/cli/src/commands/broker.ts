@@ -7,14 +7,17 @@ import type {
   TopicDescription,
 } from '@actorlog/client'
 import { ActorlogError } from '@actorlog/client'
-import { sizesOf } from '@actorlog/operations/sizes'
-import { livenessOf, warnIfStale, withoutUnfenced } from '@actorlog/operations/stale-metadata'
-import { allTopics } from '@actorlog/operations/topics/all-topics'
-import { mayBeOutage, type PartialAnswer } from '@actorlog/operations/unavailable'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import {
+  livenessOf,
+  mayBeOutage,
+  type PartialAnswer,
+  warnIfStale,
+  withoutUnfenced,
+} from '@actorlog/operations'
+import { sizesOf } from '@actorlog/operations/partitions'
+import { allTopics } from '@actorlog/operations/topics'
+import type { Warn } from '@actorlog/user-io'
+import { jsonLine, plural, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError } from '../command-error.ts'
 import type { RunFile } from '../control/run-file.ts'

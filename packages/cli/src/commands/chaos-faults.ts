@@ -2,7 +2,7 @@
 
 import { setTimeout } from 'node:timers/promises'
 import { paramsText } from '@actorlog/console/faults'
-import type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
+import type { FaultInfo, FaultLimits, FaultSpec } from '@actorlog/fault-injector'
 import {
   clockFaults,
   type DiskFaults,
@@ -10,9 +10,8 @@ import {
   type LinkFaults,
   linkFaults,
   respondFault,
-} from '@actorlog/fault-injector/short-forms'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable, shellExport } from '@actorlog/user-io/text/printable'
+} from '@actorlog/fault-injector'
+import { jsonLine, printable, shellExport } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { askRoute } from '../control/control-client.ts'

@@ -1,7 +1,7 @@
 // What `chaos run` prints on stderr while it runs: its events, its plan, and how far its faults have come.
 
 import { planLines, progressText, type RunPlan, type TrialProgress } from '@actorlog/chaos-run'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { type Io, stylesFor } from '../io.ts'
 import { StatusLines } from '../output/status-lines.ts'
 

@@ -1,6 +1,6 @@
 // The command that repeats a finding has the new options once, and no password.
 
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { shellWord } from '@actorlog/user-io/text'
 import t from 'tap'
 import { repeatCommand } from './chaos-repeat.ts'
 

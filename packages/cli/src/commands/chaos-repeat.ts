@@ -8,7 +8,7 @@ import {
   withoutPassword,
   withoutSecrets,
 } from '@actorlog/chaos-run'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { shellWord } from '@actorlog/user-io/text'
 import type { Io } from '../io.ts'
 import { databaseOf } from '../sim/service-options.ts'
 

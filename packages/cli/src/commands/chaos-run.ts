@@ -3,13 +3,12 @@
 import { existsSync, writeFileSync } from 'node:fs'
 import type { Scenario } from '@actorlog/chaos/scenario'
 import type { ApplicationReport, RunStep } from '@actorlog/chaos-run'
-import type { RunCluster, RunClusterOptions } from '@actorlog/chaos-run-live/run-cluster'
-import { chosenKafkaVersion } from '@actorlog/cluster-api/cluster/choices'
-import type { ProvidedSchema } from '@actorlog/cluster-api/schemas/provide'
+import type { RunCluster, RunClusterOptions } from '@actorlog/chaos-run-live/cluster'
+import type { ProvidedSchema } from '@actorlog/cluster-api/schemas'
+import { chosenKafkaVersion } from '@actorlog/cluster-api/start'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable, shellWord } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { jsonLine, printable, shellWord } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
@@ -353,7 +352,7 @@ async function run(
   const addressVariables = variableNames(flags.env, 'chaos run', 'java -jar app.jar')
   for (const path of [flags.junit, flags.html]) if (path !== undefined) expectWritable(path)
   const [{ runApplication }, { ScenarioError }, { wholeCatalogue }] = await Promise.all([
-    import('@actorlog/chaos-run-live/run'),
+    import('@actorlog/chaos-run-live'),
     import('@actorlog/chaos/scenario'),
     import('@actorlog/simulator/swarm'),
   ])
@@ -451,7 +450,7 @@ async function startCluster(
     ...command
   } = options
   const { port, tls, sasl, saslPasswordFile } = flags
-  const { Cluster } = await import('@actorlog/cluster-api/cluster/cluster')
+  const { Cluster } = await import('@actorlog/cluster-api')
   const schemaRegistry =
     flags.schemaRegistry === true || options.schemas !== undefined || needsRegistry
   // The steps are timed for the default, and a printed command must find the same fault in any environment.

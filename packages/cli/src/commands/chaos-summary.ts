@@ -6,7 +6,7 @@ import {
   verdictLine,
   WHOLE_REPORT_HINT,
 } from '@actorlog/chaos-run'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 
 const ROWS_MAX = 20
 const LABEL_WIDTH = 13

@@ -2,7 +2,7 @@
 
 import { isRoundedInteger } from '@actorlog/bytes'
 import type { AnyFaultKind } from '@actorlog/chaos/faults'
-import type { FaultSpec } from '@actorlog/fault-injector/fault'
+import type { FaultSpec } from '@actorlog/fault-injector'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 

@@ -1,8 +1,8 @@
 // `actorlog chaos`: injects faults into the running cluster, and heals them.
 
-import type { FaultInfo } from '@actorlog/fault-injector/fault'
-import { brokersOf, type ChaosVerb, chaosVerbs } from '@actorlog/http-api/control/verbs'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import type { FaultInfo } from '@actorlog/fault-injector'
+import { brokersOf, type ChaosVerb, chaosVerbs } from '@actorlog/http-api/verbs'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { askChaos } from '../control/control-client.ts'

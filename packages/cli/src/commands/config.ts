@@ -1,8 +1,7 @@
 // `actorlog config`: the settings of brokers, topics and groups; of all brokers without -t, -g or --broker.
 
 import type { Admin, ConfigChange, ConfigResource } from '@actorlog/client'
-import { readBack } from '@actorlog/operations/read-back'
-import { changesOf } from '@actorlog/operations/settings'
+import { changesOf, readBack } from '@actorlog/operations'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'

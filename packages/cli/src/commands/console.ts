@@ -1,9 +1,8 @@
 // `actorlog console`: the web console for any Kafka cluster, or the address of the running cluster's own.
 
-import { ConsoleContext } from '@actorlog/http-api/console/context'
-import { serveConsole } from '@actorlog/http-api/control/control-server'
-import { consoleUrlOf } from '@actorlog/http-api/control/http-server'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { consoleUrlOf, serveConsole } from '@actorlog/http-api'
+import { ConsoleContext } from '@actorlog/http-api/console'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import type { RunFile } from '../control/run-file.ts'
 import { command, globalsOf, withGlobals } from '../globals.ts'

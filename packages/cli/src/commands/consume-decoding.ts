@@ -1,15 +1,16 @@
 // How `actorlog consume` decodes and filters records, and tells of those that it could not read.
 
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { type Formats, readersOf } from '@actorlog/operations/records/deserializers'
+import { partitionName } from '@actorlog/operations'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
 import {
   type FilterOptions,
+  type Formats,
   filteredParts,
   type RecordFilter,
+  readersOf,
   recordFilter,
   Unparsed,
-} from '@actorlog/operations/records/record-filter'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
+} from '@actorlog/operations/records'
 import {
   type DecodedParts,
   PARTS,
@@ -17,8 +18,8 @@ import {
   type PlainParts,
   RecordDecoder,
 } from '@actorlog/schema-registry/record-decoder'
-import { plural } from '@actorlog/user-io/text/plural'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { plural } from '@actorlog/user-io/text'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'

@@ -1,12 +1,11 @@
 // `actorlog consume --share`: prints records as a member of a share group, and acknowledges each once it is written.
 
 import { ActorlogError, type Admin, type Client } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { type PartialCall, Unavailable } from '@actorlog/operations/unavailable'
+import { type PartialCall, partitionName, Unavailable } from '@actorlog/operations'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
 import type { DecodedParts } from '@actorlog/schema-registry/record-decoder'
-import { printable, shellWord } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { printable, shellWord } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { ClosedOutputError, type Io } from '../io.ts'

@@ -1,32 +1,33 @@
 // `actorlog consume`: prints a topic's records, for people or for programs.
 
 import type { CallOptions, Client } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { FORMATS } from '@actorlog/operations/records/deserializers'
-import type { Taken } from '@actorlog/operations/records/flushed-batches'
-import { type OffsetRange, offsetRanges } from '@actorlog/operations/records/offset-range'
-import { heldText, openTransactionsText } from '@actorlog/operations/records/open-transactions'
-import { PartitionBounds } from '@actorlog/operations/records/partition-bounds'
-import { hasEnd } from '@actorlog/operations/records/read-bounds'
-import { placesOf, readRecords, whole } from '@actorlog/operations/records/read-records'
+import { partitionName } from '@actorlog/operations'
+import type { Taken } from '@actorlog/operations/records'
 import {
+  FORMATS,
+  hasEnd,
+  heldText,
   kcatLine,
+  type OffsetRange,
+  offsetRanges,
+  openTransactionsText,
+  PartitionBounds,
+  placesOf,
   printDecoded,
   type RawConsumedRecord,
+  readRecords,
   recordFields,
-} from '@actorlog/operations/records/record-line'
-import {
   type TransactionMark,
   transactionMarks,
-} from '@actorlog/operations/records/transaction-marks'
+  whole,
+} from '@actorlog/operations/records'
 import {
   type DecodedParts,
   decodedJson,
   decodedText,
   withText,
 } from '@actorlog/schema-registry/record-decoder'
-import { count as counted, plural } from '@actorlog/user-io/text/plural'
-import { printableJson } from '@actorlog/user-io/text/printable'
+import { count as counted, plural, printableJson } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'

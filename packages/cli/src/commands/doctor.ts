@@ -2,8 +2,7 @@
 
 import { dirname } from 'node:path'
 import { checkedName, dataFolder } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { findRunning } from '../control/find-running.ts'
 import { runningClusters } from '../control/run-file.ts'

@@ -2,9 +2,7 @@
 
 import { setImmediate } from 'node:timers/promises'
 import type { Files } from '@actorlog/io-interfaces'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable, printableJson } from '@actorlog/user-io/text/printable'
+import { jsonLine, plural, printable, printableJson } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { type Cutoff, withCutoff } from '../cutoff.ts'

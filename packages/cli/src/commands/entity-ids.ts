@@ -1,10 +1,8 @@
 // `actorlog entity ids` and `delete`: finding the entities of a kind, and removing one.
 
-import { knownEntity } from '@actorlog/operations/programs/known-entity'
-import { ENTITIES, ofKnown } from '@actorlog/operations/programs/program-types'
+import { ENTITIES, knownEntity, ofKnown } from '@actorlog/operations/programs'
 import { deleteEntity, listEntityIds } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

@@ -1,14 +1,12 @@
 // `actorlog entity`: the kinds of entities on any cluster, who runs them, and the committed state of one entity.
 
-import { plainOf } from '@actorlog/operations/programs/entity-values'
-import { knownEntity } from '@actorlog/operations/programs/known-entity'
-import { ENTITIES } from '@actorlog/operations/programs/program-types'
+import { ENTITIES, knownEntity, plainOf } from '@actorlog/operations/programs'
 import {
   describeEntityKind,
   type EntityDescription,
   type EntityKindDescription,
 } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

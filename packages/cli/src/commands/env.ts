@@ -1,12 +1,11 @@
 // `actorlog env`: prints the variables that `exec` gives its command, for a cluster that is running.
 
 import { dirname, join } from 'node:path'
-import { addressVariables } from '@actorlog/cluster-api/cluster/address-variables'
-import { CLIENT_VARIABLES, variablesOf } from '@actorlog/listeners/client-variables'
+import { addressVariables } from '@actorlog/cluster-api/start'
+import { CLIENT_VARIABLES, variablesOf } from '@actorlog/listeners/clients'
+import type { Warn } from '@actorlog/user-io'
 import { runFolder } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { shellExport } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import { jsonLine, shellExport } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { controlInVariables } from '../control/find-control.ts'

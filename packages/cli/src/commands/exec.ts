@@ -1,11 +1,9 @@
 // `actorlog exec`: a cluster that lives exactly as long as one command, or as the test fixture that holds its stdin.
 
-import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { runnerLinesOf } from '@actorlog/test-traces/spans/runner-lines'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Cluster } from '@actorlog/cluster-api'
+import { runnerLinesOf } from '@actorlog/test-traces/spans'
+import type { Warn } from '@actorlog/user-io'
+import { jsonLine, plural, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { brokerLog } from '../exec/broker-log.ts'

@@ -2,7 +2,7 @@
 // `feature upgrade` raises them to those of a new cluster.
 
 import type { FeatureDescription } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'

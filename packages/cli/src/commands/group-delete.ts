@@ -1,14 +1,9 @@
 // `actorlog group delete` and `group offset-delete`: remove whole groups, or some of a group's committed offsets.
 
 import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
-import {
-  expectOwnOffsets,
-  positionText,
-  programOf,
-} from '@actorlog/operations/groups/program-group'
-import { noPartition } from '@actorlog/operations/partitions/no-partition'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { deleteGroup } from '@actorlog/operations/topics/deletions'
+import { noPartition, partitionName } from '@actorlog/operations'
+import { expectOwnOffsets, positionText, programOf } from '@actorlog/operations/groups'
+import { deleteGroup } from '@actorlog/operations/topics'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'

@@ -1,9 +1,13 @@
 // `actorlog group seek`: moves the committed offsets of a group. Without --execute, it only previews them.
 
-import { expectOwnOffsets } from '@actorlog/operations/groups/program-group'
-import { type Chosen, type Goal, type Seek, seekGroup } from '@actorlog/operations/groups/seek'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import {
+  type Chosen,
+  expectOwnOffsets,
+  type Goal,
+  type Seek,
+  seekGroup,
+} from '@actorlog/operations/groups'
+import { jsonLine, shellWord } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'

@@ -1,18 +1,18 @@
 // `actorlog group`: the groups of a cluster, their members, and their lag.
 
 import type { ActorlogError, GroupDescription, MemberDescription } from '@actorlog/client'
+import { partitionName } from '@actorlog/operations'
 import {
   blockedText,
+  groupLagFields,
+  lagOf,
   lastingBlockedWork,
   listingCommand,
-} from '@actorlog/operations/groups/blocked-work'
-import { groupLagFields, lagOf, WHOLE_LAG } from '@actorlog/operations/groups/lag'
-import { readersOf } from '@actorlog/operations/groups/topic-readers'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
+  readersOf,
+  WHOLE_LAG,
+} from '@actorlog/operations/groups'
 import type { BlockedWork } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, plural, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import { type Io, type Styles, stylesFor } from '../io.ts'

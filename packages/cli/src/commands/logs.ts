@@ -2,11 +2,10 @@
 
 import { existsSync } from 'node:fs'
 import { stripVTControlCharacters } from 'node:util'
-import type { HistoryFilter } from '@actorlog/cluster-history/history/history-filter'
+import type { HistoryFilter } from '@actorlog/cluster-history/history'
 import { isProcessAlive } from '@actorlog/io-node'
 import { changesFile, checkedName, logFile } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable, printableJson } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable, printableJson } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError } from '../command-error.ts'
 import { startedName } from '../control/find-control.ts'

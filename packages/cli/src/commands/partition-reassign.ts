@@ -4,10 +4,14 @@
 //   what, and where to ──▶ a plan ──▶ --dry-run: prints it, for --plan ──▶ in progress ──▶ --wait: done
 
 import type { Admin, Client, TopicPartition } from '@actorlog/client'
-import { type Placed, spread } from '@actorlog/operations/partitions/spread'
-import { endThrottle, type Move, throttle } from '@actorlog/operations/partitions/throttling'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
+import {
+  endThrottle,
+  type Move,
+  type Placed,
+  spread,
+  throttle,
+} from '@actorlog/operations/partitions'
+import { jsonLine, plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'

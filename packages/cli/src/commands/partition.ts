@@ -1,8 +1,8 @@
 // `actorlog partition`: the placement of partitions, and leader elections.
 
 import type { Admin, TopicPartition } from '@actorlog/client'
-import { livenessOf, warnIfStale, withoutUnfenced } from '@actorlog/operations/stale-metadata'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { livenessOf, warnIfStale, withoutUnfenced } from '@actorlog/operations'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'

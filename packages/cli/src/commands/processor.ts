@@ -1,12 +1,14 @@
 // `actorlog processor`: the processors on any cluster, who runs them, what is blocked, and the state of a key.
 
-import { plainOf } from '@actorlog/operations/programs/entity-values'
-import { knownKey } from '@actorlog/operations/programs/known-entity'
-import { describeWhole, type WholeProcessor } from '@actorlog/operations/programs/processor-figures'
-import { PROCESSORS } from '@actorlog/operations/programs/program-types'
+import {
+  describeWhole,
+  knownKey,
+  PROCESSORS,
+  plainOf,
+  type WholeProcessor,
+} from '@actorlog/operations/programs'
 import type { ProcessorFigures } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

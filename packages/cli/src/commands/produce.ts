@@ -8,16 +8,16 @@ import {
   type ProducerOptions,
   type RecordMetadata,
 } from '@actorlog/client'
-import { type RecordPlace, recordAt } from '@actorlog/operations/records/resend'
+import { type RecordPlace, recordAt } from '@actorlog/operations/records'
 import { PARTS, type Part } from '@actorlog/schema-registry/record-decoder'
 import {
   type Encoders,
   plainEncoder,
   RecordEncoder,
 } from '@actorlog/schema-registry/record-encoder'
-import { unreadable } from '@actorlog/user-io/input/text-file'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { unreadable } from '@actorlog/user-io/input'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import {

@@ -1,11 +1,10 @@
 // What `actorlog entity` and `actorlog processor` have in common: their subcommands for failures, and their listing.
 
 import type { Client } from '@actorlog/client'
-import { ownersOf, timeText } from '@actorlog/operations/programs/entity-values'
-import { ofKnown, type ProgramType } from '@actorlog/operations/programs/program-types'
-import type { PartialAnswer } from '@actorlog/operations/unavailable'
+import type { PartialAnswer } from '@actorlog/operations'
+import { ofKnown, ownersOf, type ProgramType, timeText } from '@actorlog/operations/programs'
 import type { PartitionOwner } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

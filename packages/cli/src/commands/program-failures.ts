@@ -1,11 +1,15 @@
 // `dead-letters`, `retry` and `skip` of `actorlog entity` and `actorlog processor`: what has failed, and what a person
 // decides for it.
 
-import { callText, plainOf, timeText } from '@actorlog/operations/programs/entity-values'
-import { ofKnown, type ProgramType } from '@actorlog/operations/programs/program-types'
+import {
+  callText,
+  ofKnown,
+  type ProgramType,
+  plainOf,
+  timeText,
+} from '@actorlog/operations/programs'
 import type { FailureChoice, Failures, SettledFailures } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
+import { jsonLine, plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

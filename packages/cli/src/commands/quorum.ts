@@ -1,7 +1,7 @@
 // `actorlog quorum`: the controller quorum, and how far its replicas lag.
 
 import type { QuorumDescription, QuorumReplica } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

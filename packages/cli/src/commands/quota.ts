@@ -2,7 +2,7 @@
 
 import type { Quota, QuotaEntity } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, type Globals, globalsOf, repeated, withGlobals } from '../globals.ts'

@@ -1,8 +1,7 @@
 // `actorlog reset`: empties a running cluster, for the next test.
 
 import { shortPath } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { askRoute } from '../control/control-client.ts'

@@ -1,10 +1,10 @@
 // `actorlog schema serve`: our schema registry in front of any Kafka cluster, until Ctrl-C.
 
 import type { Client } from '@actorlog/client'
-import { listenFailure } from '@actorlog/cluster-api/schemas/listen-failure'
+import { listenFailure } from '@actorlog/cluster-api/schemas'
 import { isLoopback } from '@actorlog/listeners/addresses'
 import type { CallerOptions } from '@actorlog/schema-registry'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { Cutoff } from '../cutoff.ts'

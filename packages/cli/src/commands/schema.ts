@@ -6,18 +6,16 @@ import {
   type GivenSchema,
   schemaIn,
   withVersions,
-} from '@actorlog/cluster-api/schemas/schema-file'
-import { mayBeOutage, outagesText } from '@actorlog/operations/unavailable'
+} from '@actorlog/cluster-api/schemas'
+import { mayBeOutage, outagesText } from '@actorlog/operations'
 import { readableSchema } from '@actorlog/record-schemas'
 import {
   type NewSchema,
   SchemaRegistryClient,
   type SubjectVersion,
 } from '@actorlog/schema-registry/client'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { readTextOrStdin } from '@actorlog/user-io/input/text-file'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable, printableLines } from '@actorlog/user-io/text/printable'
+import { readTextOrStdin, withoutSlashComments } from '@actorlog/user-io/input'
+import { jsonLine, printable, printableLines } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { runningClusters } from '../control/run-file.ts'

@@ -1,7 +1,7 @@
 // `actorlog sim`: simulates thousands of clusters in virtual time, with faults; findings are shrunk and explained.
 
-import { chosenKafkaVersion, chosenTiming } from '@actorlog/cluster-api/cluster/choices'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { chosenKafkaVersion, chosenTiming } from '@actorlog/cluster-api/start'
+import { shellWord } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, milliseconds, wholeNumber } from '../globals.ts'

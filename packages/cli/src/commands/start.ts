@@ -2,9 +2,9 @@
 // restarted if it crashes.
 
 import { dirname } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/cluster-program'
+import { ownProgram } from '@actorlog/cluster-api/start'
+import type { Warn } from '@actorlog/user-io'
 import { checkedName, shortPath } from '@actorlog/user-io/state-folder'
-import type { Warn } from '@actorlog/user-io/warn'
 import { type Command, Option } from 'commander'
 import { readRunFile } from '../control/run-file.ts'
 import { command, type Globals, globalsOf, withGlobals } from '../globals.ts'

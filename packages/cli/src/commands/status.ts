@@ -2,8 +2,7 @@
 
 import type { BrokerState } from '@actorlog/broker'
 import { shortPath } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError } from '../command-error.ts'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'

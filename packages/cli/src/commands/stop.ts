@@ -1,6 +1,6 @@
 // `actorlog stop`: ends a cluster in any state, cleanly if it can, and waits until it has ended.
 
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { startedName } from '../control/find-control.ts'
 import { findLife } from '../control/find-running.ts'

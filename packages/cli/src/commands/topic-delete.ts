@@ -2,9 +2,9 @@
 
 import { ActorlogError, type Admin } from '@actorlog/client'
 import { topicsToDelete, wholeName } from '@actorlog/console/topic-pattern'
-import { explained } from '@actorlog/operations/topics/deletions'
-import { plural } from '@actorlog/user-io/text/plural'
-import type { Warn } from '@actorlog/user-io/warn'
+import { explained } from '@actorlog/operations/topics'
+import type { Warn } from '@actorlog/user-io'
+import { plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

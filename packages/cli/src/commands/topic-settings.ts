@@ -1,8 +1,7 @@
 // `actorlog topic alter` and `actorlog topic config`: adds partitions, changes settings, and shows them.
 
-import { readBack } from '@actorlog/operations/read-back'
-import { changesOf } from '@actorlog/operations/settings'
-import { alterTopic } from '@actorlog/operations/topics/alter-topic'
+import { changesOf, readBack } from '@actorlog/operations'
+import { alterTopic } from '@actorlog/operations/topics'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'

@@ -1,9 +1,8 @@
 // `actorlog topic trim`: permanently deletes a topic's oldest records.
 
-import { type Trim, trimTopics } from '@actorlog/operations/topics/deletions'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import type { Warn } from '@actorlog/user-io/warn'
+import { type Trim, trimTopics } from '@actorlog/operations/topics'
+import type { Warn } from '@actorlog/user-io'
+import { jsonLine, plural } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { command, globalsOf, wholeNumber, withGlobals } from '../globals.ts'

@@ -7,13 +7,10 @@ import {
   type TopicDescription,
   type TopicRecordCount,
 } from '@actorlog/client'
-import { settingsOf } from '@actorlog/operations/settings'
-import { sizesOf } from '@actorlog/operations/sizes'
-import { livenessOf, warnIfStale, withoutUnfenced } from '@actorlog/operations/stale-metadata'
-import type { PartialAnswer } from '@actorlog/operations/unavailable'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import type { PartialAnswer } from '@actorlog/operations'
+import { livenessOf, settingsOf, warnIfStale, withoutUnfenced } from '@actorlog/operations'
+import { sizesOf } from '@actorlog/operations/partitions'
+import { jsonLine, plural, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { command, type Globals, globalsOf, repeated, wholeNumber, withGlobals } from '../globals.ts'
 import type { Io } from '../io.ts'

@@ -1,9 +1,8 @@
 // `actorlog txn`: the transactions of a cluster, and ways to end one.
 
 import type { Admin, TransactionDescription } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { partitionName } from '@actorlog/operations'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import {

@@ -1,8 +1,8 @@
 // `actorlog user`: the users that a cluster authenticates by SCRAM.
 
 import type { Admin, ScramMechanism } from '@actorlog/client'
-import { hasPlaceholder } from '@actorlog/user-io/input/config-providers'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { hasPlaceholder } from '@actorlog/user-io/input'
+import { jsonLine } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { nanoid } from 'nanoid'
 import { CommandError, usageError } from '../command-error.ts'

@@ -1,11 +1,10 @@
 // `actorlog wait`: blocks until a condition holds, or reports what is missing.
 
 import type { Client, PartialOptions, TopicDescription } from '@actorlog/client'
-import { workLeft } from '@actorlog/operations/groups/blocked-work'
-import { findGroup } from '@actorlog/operations/groups/lag'
-import { openTransactionsText } from '@actorlog/operations/records/open-transactions'
-import { livenessOf, withoutUnfenced } from '@actorlog/operations/stale-metadata'
-import { plural } from '@actorlog/user-io/text/plural'
+import { livenessOf, withoutUnfenced } from '@actorlog/operations'
+import { findGroup, workLeft } from '@actorlog/operations/groups'
+import { openTransactionsText } from '@actorlog/operations/records'
+import { plural } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { askStatus } from '../control/control-client.ts'

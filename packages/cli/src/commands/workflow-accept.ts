@@ -1,8 +1,7 @@
 // `actorlog workflow accept`: lets runs go on with code that differs from them, whether they are held yet or not.
 
 import type { WorkflowAcceptance, WorkflowDefinition } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'

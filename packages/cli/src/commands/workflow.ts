@@ -2,13 +2,13 @@
 
 import { parseJsonExactly } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
-import { plainOf } from '@actorlog/operations/programs/entity-values'
-import { runsWithCounts } from '@actorlog/operations/programs/run-counts'
 import {
+  plainOf,
   RUN_STATUSES,
   type RunAction,
   runRefusal,
-} from '@actorlog/operations/programs/workflow-values'
+  runsWithCounts,
+} from '@actorlog/operations/programs'
 import {
   acceptDifferences,
   cancelWorkflowRun,
@@ -20,8 +20,7 @@ import {
   type WorkflowRunDescription,
   type WorkflowStatus,
 } from '@actorlog/stateful-system'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { type Command, Option } from 'commander'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -1,7 +1,7 @@
 // The words that may come next on a command line. They are read from the commands' own definitions, and the names of
 // topics, groups, kinds of entities and workflows from the cluster.
 
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import type { Command, Option } from 'commander'
 import type { CommandTable } from '../command-table.ts'
 import { globalsOf } from '../globals.ts'

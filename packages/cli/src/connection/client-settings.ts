@@ -3,7 +3,7 @@
 
 import type { ClientOptions, ConsumerOptions, ProducerOptions } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import type { ClientFlags } from '../globals.ts'
 import { givenProperties } from './given-properties.ts'

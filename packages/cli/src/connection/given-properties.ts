@@ -1,6 +1,6 @@
 // The client properties that a command was given, in a file and with flags.
 
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import type { ClientFlags } from '../globals.ts'
 import { readClientProperties } from './properties-file.ts'

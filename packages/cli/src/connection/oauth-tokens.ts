@@ -2,7 +2,7 @@
 
 import { fileURLToPath } from 'node:url'
 import { ActorlogError } from '@actorlog/client'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 
 const requestTimeoutMs = 10_000

@@ -2,12 +2,16 @@
 // ordinary character.
 
 import { parseProperties } from '@actorlog/config'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
-import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
-import type { HostPath } from '@actorlog/user-io/input/host-path'
-import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
-import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import type { HostPath } from '@actorlog/user-io/input'
+import {
+  ConfigProviders,
+  faultIn,
+  isProviderParameter,
+  readTextFile,
+  warnOfLiteral,
+  withoutHashComments,
+} from '@actorlog/user-io/input'
 import { Environment } from '../input/variables.ts'
 
 const OF_LIBRDKAFKA =

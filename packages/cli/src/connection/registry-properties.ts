@@ -1,7 +1,7 @@
 // The schema registry that client properties name, under the names of Confluent's serializers.
 
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import type { ClientFlags } from '../globals.ts'
 import { givenProperties } from './given-properties.ts'

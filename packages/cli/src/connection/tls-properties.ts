@@ -3,8 +3,8 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import type { TlsOptions } from '@actorlog/io-node'
-import { inlinePem } from '@actorlog/listeners/inline-pem'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { inlinePem } from '@actorlog/listeners'
+import { shellWord } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import { defined, type Properties } from './properties.ts'
 

@@ -1,7 +1,7 @@
 // The status of a cluster as commands receive it.
 
 import type { ClusterSummary } from '@actorlog/broker'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 
 /** The current state of the cluster. */
 export type ClusterStatus = ClusterSummary

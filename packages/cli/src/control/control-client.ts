@@ -1,7 +1,7 @@
 // The client of the control channel: sends commands to a cluster in another process.
 
 import { Agent, request as httpRequest, type IncomingMessage } from 'node:http'
-import type { ChaosVerb } from '@actorlog/http-api/control/verbs'
+import type { ChaosVerb } from '@actorlog/http-api/verbs'
 import { CommandError } from '../command-error.ts'
 import { withCutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -3,7 +3,7 @@
 
 import { setTimeout } from 'node:timers/promises'
 import { type Client, topic } from '@actorlog/client'
-import { codec } from '@actorlog/cluster-api/schemas/codec'
+import { codec } from '@actorlog/cluster-api/schemas'
 import { entity, System, workflow } from '@actorlog/stateful-system'
 import { nanoid } from 'nanoid'
 

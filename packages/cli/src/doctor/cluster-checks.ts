@@ -2,8 +2,8 @@
 // that the brokers advertise, which is the usual trouble with containers.
 
 import type { Admin, BrokerDescription } from '@actorlog/client'
-import { type Liveness, livenessOf, withoutUnfenced } from '@actorlog/operations/stale-metadata'
-import { plural } from '@actorlog/user-io/text/plural'
+import { type Liveness, livenessOf, withoutUnfenced } from '@actorlog/operations'
+import { plural } from '@actorlog/user-io/text'
 import type { RunFile } from '../control/run-file.ts'
 import { type Finding, failed, ok, warning } from './finding.ts'
 

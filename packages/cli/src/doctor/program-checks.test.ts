@@ -1,8 +1,8 @@
 // When a failure counts as a blocked key, in virtual time.
 
 import { topic } from '@actorlog/client'
-import { codec } from '@actorlog/cluster-api/schemas/codec'
-import { withSystem } from '@actorlog/cluster-api/test/with-system'
+import { codec } from '@actorlog/cluster-api/schemas'
+import { withSystem } from '@actorlog/cluster-api/test'
 import { entity, processor } from '@actorlog/stateful-system'
 import t from 'tap'
 import { checkPrograms } from './program-checks.ts'

@@ -6,7 +6,7 @@ import {
   lastingBlockedWork,
   listingCommand,
   possibleGroups,
-} from '@actorlog/operations/groups/blocked-work'
+} from '@actorlog/operations/groups'
 import { type Finding, failed, ok, warning } from './finding.ts'
 
 const READ_MS = 6000

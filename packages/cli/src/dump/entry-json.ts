@@ -1,8 +1,8 @@
 // Prints a dump's entries as JSON, one per line. Clients' data is text if it is valid UTF-8; records of coordinators
 // and of the controller are JSON objects.
 
-import { toJson } from '@actorlog/operations/records/bytes-text'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { toJson } from '@actorlog/operations/records'
+import { jsonLine } from '@actorlog/user-io/text'
 import type { Entry, RecordEntry } from './entry.ts'
 import { firstSequence } from './entry-text.ts'
 

@@ -3,8 +3,7 @@
 
 import { Reader, readUtf8 } from '@actorlog/bytes'
 import type { MessageCodec } from '@actorlog/protocol'
-import { consumerProtocolAssignment } from '@actorlog/protocol/client/consumer-protocol-assignment'
-import { consumerProtocolSubscription } from '@actorlog/protocol/client/consumer-protocol-subscription'
+import { consumerProtocolAssignment, consumerProtocolSubscription } from '@actorlog/protocol/client'
 import { CoordinatorFrame, type RecordCodecs } from '@actorlog/protocol/coordinator-frame'
 import { type GroupMetadataValue, groupRecords } from '@actorlog/protocol/group'
 import { type Instead, messageJson } from '@actorlog/protocol/message-json'

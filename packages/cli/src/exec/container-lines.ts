@@ -1,6 +1,5 @@
 // What `exec --testcontainers` and `exec --docker` say about containers.
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { plural, printable } from '@actorlog/user-io/text'
 import type { ContainersResult } from './container-outcomes.ts'
 
 export const NO_CONTAINER_WARNING =

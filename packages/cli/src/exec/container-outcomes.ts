@@ -1,10 +1,14 @@
 // Adds up the counts, facts and histories of containers, so that nothing else of a removed container has to be kept.
 
-import { avoidableWaitMs } from '@actorlog/cluster-history/facts/avoidable-waits'
-import type { Notes } from '@actorlog/cluster-history/facts/cluster-notes'
-import { type Outcome, outcomeOf, sumOfOutcomes } from '@actorlog/cluster-history/facts/outcome'
-import { type ShownHistory, sumOfHistories } from '@actorlog/cluster-history/history/history-text'
-import { type KeptRecords, sumOfRecords } from '@actorlog/test-traces/trace/kept-records'
+import type { Notes } from '@actorlog/cluster-history/facts'
+import {
+  avoidableWaitMs,
+  type Outcome,
+  outcomeOf,
+  sumOfOutcomes,
+} from '@actorlog/cluster-history/facts'
+import { type ShownHistory, sumOfHistories } from '@actorlog/cluster-history/history'
+import { type KeptRecords, sumOfRecords } from '@actorlog/test-traces/trace'
 
 const FACTS_KEPT = 1000
 const EVENTS_KEPT = 10_000

@@ -1,5 +1,5 @@
 // How `exec` prints its own lines, by its flags. They go to stderr, since stdout belongs to the command.
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { type Io, stylesFor } from '../io.ts'
 import { warner } from '../output/warning.ts'
 import { type FailureChoices, failureChoices } from './failure-flags.ts'

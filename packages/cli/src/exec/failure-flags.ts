@@ -1,7 +1,7 @@
 // The flags of `exec` for the trace and the tests of a failed command.
 
 import { resolve } from 'node:path'
-import type { TraceChoice } from '@actorlog/test-traces/trace/write-trace'
+import type { TraceChoice } from '@actorlog/test-traces/trace'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'

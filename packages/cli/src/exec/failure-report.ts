@@ -1,11 +1,10 @@
 // What `exec` adds for a failed command: its failed tests, and its trace. A command that passes never loads this.
 
-import type { RunTest } from '@actorlog/test-traces/spans/run-test'
-import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'
-import { failedOf, testsOfRun } from '@actorlog/test-traces/spans/tests-of-run'
-import type { FailedRun } from '@actorlog/test-traces/trace/trace-view'
-import { type TraceContext, writeTrace } from '@actorlog/test-traces/trace/write-trace'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { RunnerLines, RunTest } from '@actorlog/test-traces/spans'
+import { failedOf, testsOfRun } from '@actorlog/test-traces/spans'
+import type { FailedRun } from '@actorlog/test-traces/trace'
+import { type TraceContext, writeTrace } from '@actorlog/test-traces/trace'
+import type { Warn } from '@actorlog/user-io'
 import type { FailureChoices } from './failure-flags.ts'
 
 /** What the last lines and their JSON say of the failure. */

@@ -2,8 +2,8 @@
 
 import type { StdioOptions } from 'node:child_process'
 import { finished } from 'node:stream/promises'
-import { ProcessGroup } from '@actorlog/chaos-run-live/process-group'
-import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'
+import { ProcessGroup } from '@actorlog/chaos-run-live/processes'
+import type { RunnerLines } from '@actorlog/test-traces/spans'
 import type { Io } from '../io.ts'
 import { relayStdout } from './relay-stdout.ts'
 

@@ -1,29 +1,30 @@
 // Asks the brokers what the clients of `exec` have done, and prints the last lines.
 
 import { once } from 'node:events'
-import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { avoidableWaitMs, idleBrokerWaitMs } from '@actorlog/cluster-history/facts/avoidable-waits'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { type Outcome, outcomeOf, sumOfOutcomes } from '@actorlog/cluster-history/facts/outcome'
+import type { Cluster } from '@actorlog/cluster-api'
 import {
+  avoidableWaitMs,
   failureLines,
+  idleBrokerWaitMs,
+  notesOf,
+  type Outcome,
   outcomeJson,
+  outcomeOf,
   stoppedLine,
+  sumOfOutcomes,
   UNUSED_WARNING,
-} from '@actorlog/cluster-history/facts/outcome-text'
+} from '@actorlog/cluster-history/facts'
 import {
   END_LINES,
   historyJson,
   historyLines,
   type ShownHistory,
   sumOfHistories,
-} from '@actorlog/cluster-history/history/history-text'
-import type { OwnClient } from '@actorlog/listeners/own-client'
-import type { RunTest } from '@actorlog/test-traces/spans/run-test'
-import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'
-import { ownCommand } from '@actorlog/user-io/own-command'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+} from '@actorlog/cluster-history/history'
+import type { OwnClient } from '@actorlog/listeners/clients'
+import type { RunnerLines, RunTest } from '@actorlog/test-traces/spans'
+import { ownCommand } from '@actorlog/user-io'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Io } from '../io.ts'
 import { warner } from '../output/warning.ts'
 import {
@@ -176,7 +177,7 @@ async function linesOfFailure(
 ): Promise<string[]> {
   const showsEvents = showsHistory === undefined && !whole.isUnused
   if (failedTests.length > 0) {
-    const { failedTestLines } = await import('@actorlog/test-traces/spans/failed-test-lines')
+    const { failedTestLines } = await import('@actorlog/test-traces/spans')
     const outcome = showsAllFacts ? undefined : whole
     return [
       ...(showsAllFacts ? failureLines(whole) : []),

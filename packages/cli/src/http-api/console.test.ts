@@ -1,7 +1,7 @@
 // The console's server: when it exists, which port it takes, and that it gets into a secured cluster.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { TrafficSampler } from '@actorlog/http-api/console/traffic-sampler'
+import { Cluster } from '@actorlog/cluster-api'
+import { TrafficSampler } from '@actorlog/http-api/testing'
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t, { containing } from 'tap'
 import { httpOptions } from '../start/console-flags.ts'

@@ -1,7 +1,7 @@
 // The HTTP API of a cluster: who may use it, what it says to bad requests, and its OpenAPI document.
 
 import { request } from 'node:http'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 
 const cluster = await Cluster.start({ brokers: 3, http: true })

@@ -1,7 +1,7 @@
 // What the console's routes list and count, against what the test has written.
 import { eventually } from '@actorlog/assert/eventually'
-import { System } from '@actorlog/cluster-api/actors/system'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
+import { System } from '@actorlog/cluster-api/actors'
 import { entity, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 

@@ -1,7 +1,7 @@
 // The console's writes keep their clients: how many, and that a kept one follows its cluster.
 
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { LentClients } from '@actorlog/http-api/console/lent-clients'
+import { Cluster } from '@actorlog/cluster-api'
+import { LentClients } from '@actorlog/http-api/testing'
 import t from 'tap'
 
 function counted() {

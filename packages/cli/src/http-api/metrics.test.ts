@@ -1,10 +1,8 @@
 // What a scrape shows of a cluster that works, and of one that does not.
 
 import { eventually } from '@actorlog/assert/eventually'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { LagClock } from '@actorlog/http-api/metrics/lag-clock'
-import { RequestMetrics } from '@actorlog/http-api/metrics/request-metrics'
-import { Samples } from '@actorlog/http-api/metrics/samples'
+import { Cluster } from '@actorlog/cluster-api'
+import { LagClock, RequestMetrics, Samples } from '@actorlog/http-api/testing'
 import { localHistogram, pack } from '@actorlog/telemetry'
 import t from 'tap'
 

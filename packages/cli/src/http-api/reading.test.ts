@@ -1,6 +1,6 @@
 // Searches in escaped JSON, older pages, and topics that are created again, against what the test has written.
 import { eventually } from '@actorlog/assert/eventually'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../testing/command-in-process.ts'

@@ -3,10 +3,10 @@
 
 import { deepStrictEqual } from 'node:assert'
 import { Readable } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import type { RecordView } from '@actorlog/console'
 import { decideWrite, editorOf, type Part, type RecordDraft } from '@actorlog/console/record-draft'
-import { fromJson } from '@actorlog/operations/records/bytes-text'
+import { fromJson } from '@actorlog/operations/records'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { runAttended } from '../testing/command-in-process.ts'

@@ -1,7 +1,7 @@
 // Searches and the marks of transactions, against what the test itself has written.
 import { eventually } from '@actorlog/assert/eventually'
 import type { Transaction } from '@actorlog/client'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { runCommand } from '../testing/command-in-process.ts'

@@ -1,7 +1,7 @@
 // `POST /v1/topics` keeps its client between requests, and that client follows its cluster.
 
 import { Client } from '@actorlog/client'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 
 t.test('topics in a row need one client, which outlasts a reset and a broker', async (t) => {

@@ -1,7 +1,7 @@
 // An edit under a record's own schema is refused if a rule would have to run, as every other write with a schema is.
 
 import { Readable } from 'node:stream'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runAttended } from '../testing/command-in-process.ts'
 

@@ -1,8 +1,7 @@
 // A comment may have any bytes in every file that has comments, and a value may not.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { withoutPemComments } from '@actorlog/user-io/input/comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile, withoutPemComments } from '@actorlog/user-io/input'
 import t from 'tap'
 import { readClientProperties, readJavaProperties } from '../connection/properties-file.ts'
 import { readPlan } from '../partitions/plan-file.ts'

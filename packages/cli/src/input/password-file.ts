@@ -1,7 +1,7 @@
 // Reads a password from a file, in the same way for every flag and setting that names one.
 
-import { readTextFile } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { readTextFile } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import { namesVariable } from './variables.ts'
 

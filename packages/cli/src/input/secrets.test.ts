@@ -1,8 +1,8 @@
 // Passwords from files and from config providers, on the way to a broker or a client.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { ConfigProviders } from '@actorlog/user-io/input/config-providers'
+import { Cluster } from '@actorlog/cluster-api'
+import { ConfigProviders } from '@actorlog/user-io/input'
 import t, { containing } from 'tap'
 import { readClientProperties } from '../connection/properties-file.ts'
 import type { Io } from '../io.ts'

@@ -2,8 +2,8 @@
 // an unset one is an error, and a dollar sign that begins no placeholder is text: passwords have them.
 
 import { mayBeSecret } from '@actorlog/chaos/secret-names'
-import { usageError } from '@actorlog/user-io/explained-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { usageError } from '@actorlog/user-io'
 
 /** What may stand around a `$NAME` without braces. */
 const EDGE = /[\s"'=:;,/\\@._-]/.source

@@ -2,8 +2,8 @@
 // be a syntax error, and a list with commas, whose items would become keys.
 
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { usageError } from '@actorlog/user-io/explained-error'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
+import { usageError } from '@actorlog/user-io'
+import { withoutJsonComments } from '@actorlog/user-io/input'
 import { CST, type Document, isPair, isScalar, Lexer, type Pair, type Scalar, visit } from 'yaml'
 
 const PLACEHOLDER = /\$\{\w+(?:[:?+-](?:[^{}\n"']|\{[^{}\n"']{0,200}\}){0,1000})?\}/g

@@ -2,7 +2,7 @@
 // identified just before.
 
 import { identifyProcess, type ProcessMark } from '@actorlog/io-node'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { CommandError } from '../command-error.ts'
 import { readRunFile, removeRunFile } from '../control/run-file.ts'
 import type { Cutoff } from '../cutoff.ts'

@@ -1,10 +1,10 @@
 // Gives the cluster of `exec` a name, by which other terminals list, reach and stop it.
 
-import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import type { Cluster } from '@actorlog/cluster-api'
 import { isProcessAlive, markProcess } from '@actorlog/io-node'
+import type { Warn } from '@actorlog/user-io'
 import { checkedName } from '@actorlog/user-io/state-folder'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import { systemErrorText } from '@actorlog/user-io/text'
 import type { Io } from '../io.ts'
 import { projectFolder } from '../project/project-folder.ts'
 import { runFileOf } from '../start/run-file-of.ts'

@@ -19,9 +19,9 @@ import {
 } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { crc32 } from 'node:zlib'
+import type { Warn } from '@actorlog/user-io'
 import { runFolder } from '@actorlog/user-io/state-folder'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import { systemErrorText } from '@actorlog/user-io/text'
 import type { Io } from '../io.ts'
 import { claimedNames, listed, readClaim } from './claim.ts'
 

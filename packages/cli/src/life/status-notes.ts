@@ -1,7 +1,7 @@
 // What `status` says about a cluster's past and its files, which the brokers themselves do not know.
 
 import { shortPath } from '@actorlog/user-io/state-folder'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 import { version } from '@actorlog/user-io/version'
 import { listed } from './claim.ts'
 import { type FoundLife, stateText } from './find-life.ts'

@@ -3,12 +3,10 @@
 
 import { appendFileSync, statSync, writeFileSync } from 'node:fs'
 import type { HistoryEvent } from '@actorlog/broker'
-import { omission } from '@actorlog/cluster-history/history/history-line'
-import { eventJson } from '@actorlog/cluster-history/history/history-text'
+import { eventJson, omission } from '@actorlog/cluster-history/history'
+import type { Warn } from '@actorlog/user-io'
 import { changesFile, logFile } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import { jsonLine, systemErrorText } from '@actorlog/user-io/text'
 import type { Io } from '../io.ts'
 
 const LINES_MAX = 200

@@ -1,6 +1,6 @@
 // Reads the file that `ChangeLog` writes.
 
-import { type HistoryLine, omission } from '@actorlog/cluster-history/history/history-line'
+import { type HistoryLine, omission } from '@actorlog/cluster-history/history'
 import { jsonObjectOf } from './line-text.ts'
 import type { LogReader } from './log-reader.ts'
 

@@ -1,7 +1,7 @@
 // What `logs` leaves out of a flood of events, and how it says so.
 import { appendFileSync, statSync } from 'node:fs'
 import type { HistoryEvent } from '@actorlog/broker'
-import { streamHistory } from '@actorlog/http-api/control/routes/history-stream'
+import { streamHistory } from '@actorlog/http-api/testing'
 import { changesFile, makeRunFolder } from '@actorlog/user-io/state-folder'
 import t, { type Test } from 'tap'
 import { ChangeLog } from './change-log.ts'

@@ -1,10 +1,9 @@
 // Turns the lines of JSON that a cluster has written into text for people.
 
-import { subjectText } from '@actorlog/cluster-history/history/event-text'
-import type { HistoryLine } from '@actorlog/cluster-history/history/history-line'
-import { timeOfDay } from '@actorlog/cluster-history/history/history-text'
+import type { HistoryLine } from '@actorlog/cluster-history/history'
+import { subjectText, timeOfDay } from '@actorlog/cluster-history/history'
 import { logLineOf } from '@actorlog/telemetry'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { plainLogText } from '../output/log-text.ts'
 
 export function historyLineText(line: HistoryLine): string {

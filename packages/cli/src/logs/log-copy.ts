@@ -1,9 +1,9 @@
 // A cluster in the foreground writes its lines to the log file too, so that `logs` works from another terminal.
 
 import { appendFileSync, rmSync, writeFileSync } from 'node:fs'
+import type { Warn } from '@actorlog/user-io'
 import { changesFile, logFile } from '@actorlog/user-io/state-folder'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import { systemErrorText } from '@actorlog/user-io/text'
 import { readRunFile } from '../control/run-file.ts'
 import type { Io, Out } from '../io.ts'
 import { emptyChanges } from './change-log.ts'

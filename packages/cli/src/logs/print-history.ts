@@ -1,10 +1,10 @@
 // `logs --history`: prints the history of a running cluster, or the changes that a stopped cluster has left.
 
 import { existsSync } from 'node:fs'
-import { type HistoryFilter, matches } from '@actorlog/cluster-history/history/history-filter'
-import type { HistoryLine } from '@actorlog/cluster-history/history/history-line'
+import type { HistoryLine } from '@actorlog/cluster-history/history'
+import { type HistoryFilter, matches } from '@actorlog/cluster-history/history'
 import { changesFile, checkedName, logFile } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import { CommandError } from '../command-error.ts'
 import type { ControlTarget } from '../control/control-client.ts'
 import { findControl } from '../control/find-control.ts'

@@ -1,7 +1,7 @@
 // Asks for confirmation before an irreversible action.
 
 import { addAbortSignal } from 'node:stream'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Io } from '../io.ts'

@@ -1,12 +1,16 @@
 // Formats errors: `error: what`, the reasons indented, and `try:` with commands to paste; or one JSON value.
 
-import { NotStartedError } from '@actorlog/chaos-run-live/not-started-error'
+import { NotStartedError } from '@actorlog/chaos-run-live/processes'
 import { ActorlogError } from '@actorlog/client'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { isPowerShell, printable, printableLines } from '@actorlog/user-io/text/printable'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
+import { ExplainedError } from '@actorlog/user-io'
+import {
+  isPowerShell,
+  jsonLine,
+  printable,
+  printableLines,
+  systemErrorText,
+} from '@actorlog/user-io/text'
 import { CommandError } from '../command-error.ts'
 import type { Styles } from '../io.ts'
 import { commandFirst } from '../words.ts'

@@ -1,7 +1,7 @@
 // Formats the brokers' log lines: as text on a terminal, otherwise as JSON.
 
 import { formatLogLine, isEnabled, type LogLine } from '@actorlog/telemetry'
-import { printable, printableJson } from '@actorlog/user-io/text/printable'
+import { printable, printableJson } from '@actorlog/user-io/text'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'
 

@@ -2,7 +2,7 @@
 // the exit code is "partly"; a single item's failure is reported like any other error.
 
 import { ActorlogError } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import { exitCodeOf } from '../exit-code-of.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { Globals } from '../globals.ts'

@@ -1,7 +1,7 @@
 // Prints settings as tables.
 
 import type { ConfigDescription } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import type { Globals } from '../globals.ts'
 import type { Io } from '../io.ts'

@@ -1,13 +1,8 @@
 // The state and the timers of an entity, or of a processor's key, as text.
 
-import {
-  callText,
-  scheduleText,
-  timeText,
-  valueText,
-} from '@actorlog/operations/programs/entity-values'
+import { callText, scheduleText, timeText, valueText } from '@actorlog/operations/programs'
 import type { TimerDescription } from '@actorlog/stateful-system'
-import { printable, printableLines } from '@actorlog/user-io/text/printable'
+import { printable, printableLines } from '@actorlog/user-io/text'
 import { table } from './table.ts'
 
 /** Of `heads`, those that are undefined are left out. */

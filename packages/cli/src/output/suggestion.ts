@@ -2,7 +2,7 @@
 // named, so suggestions are made from the typed words. Secrets are replaced by a placeholder.
 
 import { isSecretProperty } from '@actorlog/chaos/secret-names'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { shellWord } from '@actorlog/user-io/text'
 import type { Option } from 'commander'
 import type { Io } from '../io.ts'
 import { commandFirst } from '../words.ts'

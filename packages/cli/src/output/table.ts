@@ -1,7 +1,7 @@
 // Formats tables like Kafka's tools and kubectl: uppercase headings, two spaces between columns, no borders.
 
-import type { Size } from '@actorlog/operations/sizes'
-import { printable } from '@actorlog/user-io/text/printable'
+import type { Size } from '@actorlog/operations/partitions'
+import { printable } from '@actorlog/user-io/text'
 
 /** Aligns rows under their headings; truncates lines to `columns`, which is given only for terminals. */
 export function table(

@@ -1,6 +1,6 @@
 // Keeps the brokers' warnings few: a repeated one is counted, and the cluster's own clients cause none.
 
-import { OWN_CLIENT_IDS } from '@actorlog/cluster-history/facts/own-clients'
+import { OWN_CLIENT_IDS } from '@actorlog/cluster-history/facts'
 import type { LogLine } from '@actorlog/telemetry'
 
 /** How often the count of a warning that keeps coming is printed. */

@@ -1,8 +1,7 @@
 // Writes a command's warnings.
 
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { type Io, stylesFor } from '../io.ts'
 
 /** Writes warnings of missing protection: in red, and even with `-q`. */

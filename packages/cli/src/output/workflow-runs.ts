@@ -1,9 +1,14 @@
 // Workflows and their runs as text. No line is cut to the terminal's width, as errors come last.
 
-import { timeText, valueText } from '@actorlog/operations/programs/entity-values'
-import { RUN_STATUSES, stepName, waitingText } from '@actorlog/operations/programs/workflow-values'
+import {
+  RUN_STATUSES,
+  stepName,
+  timeText,
+  valueText,
+  waitingText,
+} from '@actorlog/operations/programs'
 import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { table } from './table.ts'
 
 const RESULT_LENGTH_MAX = 80

@@ -2,8 +2,8 @@
 // group in front if the file is for several groups.
 
 import type { TopicPartition } from '@actorlog/client'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { readTextFile } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 
 /** An offset in one partition. */

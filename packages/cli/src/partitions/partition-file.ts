@@ -3,10 +3,8 @@
 
 import type { TopicPartition } from '@actorlog/client'
 import { closestName } from '@actorlog/config'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { readTextFile, withoutJsonComments, withoutSlashComments } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 
 const INT_MAX = 2 ** 31 - 1

@@ -2,11 +2,9 @@
 // JSON of kafka-reassign-partitions.
 
 import type { TopicPartition } from '@actorlog/client'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { readTextFile, withoutJsonComments, withoutSlashComments } from '@actorlog/user-io/input'
+import { jsonLine } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import {
   isFields,

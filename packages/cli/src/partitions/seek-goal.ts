@@ -1,8 +1,8 @@
 // Where `group seek` moves offsets to, from our flags or those of `kafka-consumer-groups --reset-offsets`.
 
-import type { Goal } from '@actorlog/operations/groups/seek'
-import { logEndOf, misreadTime, timestampOf } from '@actorlog/operations/records/offset-range'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Goal } from '@actorlog/operations/groups'
+import { logEndOf, misreadTime, timestampOf } from '@actorlog/operations/records'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import { milliseconds, wholeNumber } from '../globals.ts'
 import { readOffsetsFile } from './offsets-file.ts'

@@ -1,8 +1,7 @@
 // Every command that deletes passes here with the cluster that it has found. The command names that cluster first, and
 // is refused if a variable has led it away from the cluster of the project.
 
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import type { Command } from 'commander'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'

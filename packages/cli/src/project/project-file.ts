@@ -4,8 +4,8 @@
 
 import { statSync } from 'node:fs'
 import { dirname, relative } from 'node:path'
+import type { Warn } from '@actorlog/user-io'
 import { dataFolder, homesIn, shortPath } from '@actorlog/user-io/state-folder'
-import type { Warn } from '@actorlog/user-io/warn'
 import type { Io } from '../io.ts'
 import { configFilePath, configFilesIn } from '../start/config-file-path.ts'
 import { isRepository, repositoryOf, upwards } from './checkout.ts'

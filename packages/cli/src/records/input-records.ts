@@ -2,10 +2,10 @@
 // JSON object. Only the current chunk is kept in memory.
 
 import { isUtf8 } from 'node:buffer'
-import { atLine, type LineRecord, parseRecordBytes } from '@actorlog/operations/records/record-line'
+import { atLine, type LineRecord, parseRecordBytes } from '@actorlog/operations/records'
 import type { Encoder, Encoders } from '@actorlog/schema-registry/record-encoder'
-import { asUtf8, markedEncoding } from '@actorlog/user-io/input/encoding'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { asUtf8, markedEncoding } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import { splitAt, splitLines, unsplit } from '../input/split.ts'
 import { indentedObjects } from './indented-objects.ts'

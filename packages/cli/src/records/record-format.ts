@@ -4,9 +4,8 @@
 //   %K %V sizes in bytes  %H number of headers  {hex} {base64} {json} after %k and %v  \n \t \\ \xNN  %%
 //   kcat: %s value  %S value's size  %R the same as four bytes  %T timestamp; with these, a null header is NULL
 
-import { toJson } from '@actorlog/operations/records/bytes-text'
-import { exactTimestamp, type RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { exactTimestamp, type RawConsumedRecord, toJson } from '@actorlog/operations/records'
+import { jsonLine } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import { unescaped } from './escapes.ts'
 

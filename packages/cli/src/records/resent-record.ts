@@ -3,15 +3,15 @@
 import { isUtf8 } from 'node:buffer'
 import {
   atLine,
+  editedRecord,
   parseRecordChanges,
   type RawConsumedRecord,
   type RecordToSend,
-} from '@actorlog/operations/records/record-line'
-import { editedRecord } from '@actorlog/operations/records/resend'
+} from '@actorlog/operations/records'
 import type { SchemaCache } from '@actorlog/schema-registry/client'
 import type { Part } from '@actorlog/schema-registry/record-decoder'
 import { type Encoders, ownEncoder } from '@actorlog/schema-registry/record-encoder'
-import { asUtf8 } from '@actorlog/user-io/input/encoding'
+import { asUtf8 } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import { unsplit } from '../input/split.ts'
 import type { AddressedRecord } from './send-records.ts'

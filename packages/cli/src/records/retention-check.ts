@@ -9,7 +9,7 @@ import {
   RECENT_MS,
   retentionMsOf,
 } from '@actorlog/client'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { shellWord } from '@actorlog/user-io/text'
 import { CommandError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import type { AddressedRecord, Sending } from './send-records.ts'

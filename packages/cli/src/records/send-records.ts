@@ -8,7 +8,7 @@ import {
   type RecordMetadata,
   SendBatchError,
 } from '@actorlog/client'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 import type { Cutoff } from '../cutoff.ts'
 import { withReason } from '../output/error-report.ts'
 import type { InputRecord } from './input-records.ts'

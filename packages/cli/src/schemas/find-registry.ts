@@ -1,10 +1,9 @@
 // Finds the schema registry that a command means, and the credentials for it.
 
 import { assert } from '@actorlog/assert'
-import { propertiesInVariables } from '@actorlog/listeners/client-variables'
+import { propertiesInVariables } from '@actorlog/listeners/clients'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
-import { withoutPemComments } from '@actorlog/user-io/input/comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile, withoutPemComments } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import type { NamedRegistry } from '../connection/registry-properties.ts'
 import { expectRunning, findRunning } from '../control/find-running.ts'

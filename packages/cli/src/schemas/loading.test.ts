@@ -1,6 +1,6 @@
 // Without its option, neither the registry nor the code for schemas is loaded.
 import { Session } from 'node:inspector'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from '../testing/command-in-process.ts'
 

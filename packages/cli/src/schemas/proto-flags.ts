@@ -9,8 +9,7 @@ import {
   plainProtobuf,
 } from '@actorlog/record-schemas'
 import type { PlainParts } from '@actorlog/schema-registry/record-decoder'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile, withoutSlashComments } from '@actorlog/user-io/input'
 import type { Command } from 'commander'
 import { usageError } from '../command-error.ts'
 import { repeated } from '../globals.ts'

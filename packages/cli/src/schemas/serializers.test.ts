@@ -1,11 +1,11 @@
 // What Confluent's serializers and clients send, and what they read from the answers. The GUIDs were computed by its
 // Java client.
 import { Readable } from 'node:stream'
-import { RunSchemas } from '@actorlog/chaos-run-live/run-schemas'
+import { RunSchemas } from '@actorlog/chaos-run-live/testing'
 import { Client, topic } from '@actorlog/client'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { codec } from '@actorlog/cluster-api/schemas/codec'
-import { readPage } from '@actorlog/http-api/console/records'
+import { Cluster } from '@actorlog/cluster-api'
+import { codec } from '@actorlog/cluster-api/schemas'
+import { readPage } from '@actorlog/http-api/testing'
 import { SchemaRegistryClient } from '@actorlog/schema-registry/client'
 import t from 'tap'
 import { runAttended } from '../testing/command-in-process.ts'

@@ -1,7 +1,7 @@
 // The values in the file of a feed: one on each line, or JSON that is spread over lines.
 
-import { jsonItems, jsonValues } from '@actorlog/user-io/input/json-parts'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { jsonItems, jsonValues } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 
 /** `text` has `\n` as its line end; `path` is for messages. */

@@ -3,7 +3,7 @@
 import { FEED_WORKLOAD } from '@actorlog/chaos/plan'
 import type { Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { idField } from '@actorlog/chaos-run'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { usageError } from '../command-error.ts'
 import { feedValues } from './feed-file.ts'
 import { readText } from './scenario-file.ts'

@@ -1,7 +1,6 @@
 // The result of a search as one JSON value, for programs.
 import { faultKind } from '@actorlog/chaos'
-import { type Hunt, verdictOf } from '@actorlog/cluster-api/sim/hunt'
-import { storyOfFailure } from '@actorlog/cluster-api/sim/hunt-text'
+import { type Hunt, storyOfFailure, verdictOf } from '@actorlog/cluster-api/sim'
 
 /** The whole result, for programs. */
 export function huntJson(found: Hunt, showsCoverage: boolean): object {

@@ -1,7 +1,7 @@
 // The result of a search as JUnit XML, for CI servers.
 import { conclusiveCase, type JunitCase, junitXml } from '@actorlog/chaos-run'
-import type { Hunt } from '@actorlog/cluster-api/sim/hunt'
-import { failureText, spanLine } from '@actorlog/cluster-api/sim/hunt-text'
+import type { Hunt } from '@actorlog/cluster-api/sim'
+import { failureText, spanLine } from '@actorlog/cluster-api/sim'
 
 /** A failed test case for each broken guarantee, or one that has passed; and one for whether that proves anything. */
 export function huntJunit(name: string, found: Hunt): string {

@@ -1,7 +1,7 @@
 // Fills in the variables of a scenario file. Commands are left to their shell, which also knows the variables that a
 // run sets, and records are test data, which may well look like a placeholder.
 
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import type { Document } from 'yaml'
 import { Environment, namesVariable } from '../input/variables.ts'
 import { fillValues, joinLists } from '../input/yaml-as-meant.ts'

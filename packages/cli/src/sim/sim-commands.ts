@@ -4,25 +4,34 @@ import { writeFileSync } from 'node:fs'
 import type { ClusterPlan, Plan } from '@actorlog/chaos/plan'
 import { readScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { scenarioLines } from '@actorlog/chaos-run'
-import { type Hunt, type HuntOptions, hunt } from '@actorlog/cluster-api/sim/hunt'
 import {
   excusedText,
   failureText,
+  type Hunt,
+  type HuntOptions,
+  hunt,
   libraryExcusedText,
   neverFiredText,
   otherFailuresText,
+  plansOf,
+  type Subject,
   spanLine,
   storyLines,
-} from '@actorlog/cluster-api/sim/hunt-text'
-import { plansOf, type Subject, swarm } from '@actorlog/cluster-api/sim/subject'
+  swarm,
+} from '@actorlog/cluster-api/sim'
 import { parseRepro, type Repro, replayOf } from '@actorlog/simulator/repro'
 import { storyOf } from '@actorlog/simulator/search'
 import { chosenKinds, wholeCatalogue } from '@actorlog/simulator/swarm'
-import { ownCommand } from '@actorlog/user-io/own-command'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { count, plural } from '@actorlog/user-io/text/plural'
-import { printable, printableLines, shellWord } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { ownCommand } from '@actorlog/user-io'
+import {
+  count,
+  jsonLine,
+  plural,
+  printable,
+  printableLines,
+  shellWord,
+} from '@actorlog/user-io/text'
 import { CommandError, usageError } from '../command-error.ts'
 import { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'

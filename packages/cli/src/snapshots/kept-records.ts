@@ -1,11 +1,7 @@
 // Decides the settings that a restored topic needs beyond its own, so that the cluster keeps the restored records.
 
 import type { ConfigDescription } from '@actorlog/client'
-import {
-  limitOf,
-  RETENTION_SETTINGS,
-  retentionValue,
-} from '@actorlog/cluster-api/stored-data/retention'
+import { limitOf, RETENTION_SETTINGS, retentionValue } from '@actorlog/cluster-api/stored-data'
 import type { MeasuredTopic } from './contents.ts'
 
 type Settings = Record<string, string>

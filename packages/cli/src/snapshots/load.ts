@@ -11,10 +11,9 @@ import {
   type Producer,
   type RawRecord,
 } from '@actorlog/client'
-import { runningBrokers } from '@actorlog/cluster-api/cluster/cordon'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { unlessDeleted } from '@actorlog/operations/partitions/throttling'
-import { readBack } from '@actorlog/operations/read-back'
+import { runningBrokers } from '@actorlog/cluster-api/brokers'
+import { partitionName, readBack } from '@actorlog/operations'
+import { unlessDeleted } from '@actorlog/operations/partitions'
 import { topicDefaults } from '../records/topic-defaults.ts'
 import { type MeasuredTopic, type SnapshotContents, sizeBound } from './contents.ts'
 import { keepingSettings } from './kept-records.ts'

@@ -8,8 +8,8 @@
 // Before each step, `Settlement` is told what to do if the restore gets no further.
 
 import type { Admin, Client } from '@actorlog/client'
-import { unlessDeleted } from '@actorlog/operations/partitions/throttling'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { unlessDeleted } from '@actorlog/operations/partitions'
+import { someOf } from '@actorlog/user-io/text'
 import { CommandError } from '../command-error.ts'
 import type { Cutoff } from '../cutoff.ts'
 import { exitCodes } from '../exit-codes.ts'

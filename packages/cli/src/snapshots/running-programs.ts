@@ -2,8 +2,8 @@
 // partitions, which are saved one after the other, so the file may hold only a part of it.
 
 import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { partitionName } from '@actorlog/operations'
+import { someOf } from '@actorlog/user-io/text'
 
 const ENTITY_CHANGELOG = /^(entity\..+)\.changelog$/
 

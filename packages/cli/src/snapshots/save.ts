@@ -13,16 +13,17 @@ import {
   topic as typedTopic,
   withRecordReader,
 } from '@actorlog/client'
-import { expectStartOffsets } from '@actorlog/operations/groups/seek'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
+import { partitionName } from '@actorlog/operations'
+import { expectStartOffsets } from '@actorlog/operations/groups'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
 import {
+  endsOf,
   heldLine,
   heldPartitions,
+  type Offsets,
   stableEnds,
-} from '@actorlog/operations/records/open-transactions'
-import { endsOf, type Offsets } from '@actorlog/operations/records/read-bounds'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { someOf } from '@actorlog/user-io/text/plural'
+} from '@actorlog/operations/records'
+import { someOf } from '@actorlog/user-io/text'
 import type { Cutoff } from '../cutoff.ts'
 import { refuse } from '../partial-answer.ts'
 import { inheritedRetention } from './kept-records.ts'

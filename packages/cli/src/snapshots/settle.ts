@@ -2,8 +2,8 @@
 
 import { rmSync } from 'node:fs'
 import { ActorlogError, type Client } from '@actorlog/client'
-import { unlessDeleted } from '@actorlog/operations/partitions/throttling'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { unlessDeleted } from '@actorlog/operations/partitions'
+import { someOf } from '@actorlog/user-io/text'
 import { readContents } from './contents.ts'
 import { eachConcurrently, hasCode, loadOffsets, loadTopics } from './load.ts'
 

@@ -8,7 +8,7 @@ import { PassThrough } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { gunzipSync, gzipSync } from 'node:zlib'
 import { eventually } from '@actorlog/assert/eventually'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runAttended } from '../testing/command-in-process.ts'
 

@@ -4,7 +4,7 @@
 import { ADMIN_LISTENER } from '@actorlog/access'
 import type { ListenerAddresses } from '@actorlog/broker'
 import { isLoopback } from '@actorlog/listeners/addresses'
-import { printable, shellWord } from '@actorlog/user-io/text/printable'
+import { printable, shellWord } from '@actorlog/user-io/text'
 import type { StartOptions } from './start-options.ts'
 
 /** A listener as it is shown. */

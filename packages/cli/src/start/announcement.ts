@@ -2,11 +2,10 @@
 // information to show to the user.
 
 import type { Cluster } from '@actorlog/broker'
-import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
-import { ConsoleContext } from '@actorlog/http-api/console/context'
-import { serveControl } from '@actorlog/http-api/control/control-server'
-import { consoleUrlOf } from '@actorlog/http-api/control/http-server'
-import type { ControlContext } from '@actorlog/http-api/control/route'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas'
+import type { ControlContext } from '@actorlog/http-api'
+import { consoleUrlOf, serveControl } from '@actorlog/http-api'
+import { ConsoleContext } from '@actorlog/http-api/console'
 import { type RunFile, readRunFile, removeRunFile, writeRunFile } from '../control/run-file.ts'
 import { checkoutFolder } from '../project/project-folder.ts'
 import { shownListeners } from './access-lines.ts'
@@ -47,7 +46,7 @@ export async function announce(
   const stored = status?.warnings ?? []
   const hasId = 'node.id' in options.properties || 'broker.id' in options.properties
   const notes = hasId
-    ? (await import('@actorlog/cluster-api/cluster/node-id-warning')).nodeIdWarnings(
+    ? (await import('@actorlog/cluster-api/start')).nodeIdWarnings(
         options.properties,
         cluster.brokers,
       )

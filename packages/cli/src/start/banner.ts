@@ -2,8 +2,7 @@
 
 import type { ToldEvent } from '@actorlog/broker'
 import { shortPath } from '@actorlog/user-io/state-folder'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { version } from '@actorlog/user-io/version'
 import type { Signs, Styles } from '../io.ts'
 import { accessLines, clientLines } from './access-lines.ts'

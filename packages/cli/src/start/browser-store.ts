@@ -2,7 +2,7 @@
 // of the same name, nor into that of another project.
 
 import { createHash } from 'node:crypto'
-import { type BrowserStore, KnownBrowsers } from '@actorlog/http-api/console/known-browsers'
+import { type BrowserStore, KnownBrowsers } from '@actorlog/http-api/console'
 import { browsersFile } from '@actorlog/user-io/state-folder'
 import { readClaim } from '../life/claim.ts'
 import type { StartOptions } from './start-options.ts'

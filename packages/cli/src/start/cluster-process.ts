@@ -3,14 +3,13 @@
 
 import type { Cluster } from '@actorlog/broker'
 import { newProgressCounts, readProgress, startCluster } from '@actorlog/broker/start'
-import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
-import type { OpenData } from '@actorlog/cluster-api/stored-data/open-data'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { OWN_HISTORY, RUN_HISTORY } from '@actorlog/cluster-history/facts/own-clients'
-import { registryOf } from '@actorlog/fault-injector/registry-of'
-import { performVerb } from '@actorlog/http-api/control/verbs'
-import { ownConnection } from '@actorlog/listeners/own-client'
-import { shutdownFailuresText } from '@actorlog/user-io/text/shutdown-failures'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas'
+import type { OpenData } from '@actorlog/cluster-api/stored-data'
+import { notesOf, OWN_HISTORY, RUN_HISTORY } from '@actorlog/cluster-history/facts'
+import { registryOf } from '@actorlog/fault-injector'
+import { performVerb } from '@actorlog/http-api/verbs'
+import { ownConnection } from '@actorlog/listeners/clients'
+import { shutdownFailuresText } from '@actorlog/user-io/text'
 import type { ClusterStatus } from '../control/cluster-status.ts'
 import { ChangeLog } from '../logs/change-log.ts'
 import { WarningFilter } from '../output/warning-filter.ts'
@@ -186,7 +185,7 @@ class ClusterProcess {
 /** A cluster in memory loads none of that code. */
 async function openDataOf(options: StartOptions): Promise<OpenData | undefined> {
   if (options.folder === undefined) return undefined
-  const { openData } = await import('@actorlog/cluster-api/stored-data/open-data')
+  const { openData } = await import('@actorlog/cluster-api/stored-data')
   return await openData(options, options, 'command')
 }
 
@@ -204,7 +203,7 @@ async function logChanges({ name }: StartOptions, cluster: Cluster): Promise<voi
 function openRegistry(options: StartOptions): () => Promise<OwnRegistry | undefined> {
   const { schemaRegistryPorts: ports, host, listeners } = options
   if (ports === undefined) return async () => undefined
-  const opening = import('@actorlog/cluster-api/schemas/own-registry').then(({ OwnRegistry }) =>
+  const opening = import('@actorlog/cluster-api/schemas').then(({ OwnRegistry }) =>
     OwnRegistry.open({ host, ports, listeners }, (text) => process.stderr.write(`${text}\n`)),
   )
   void Promise.allSettled([opening])
@@ -215,7 +214,7 @@ function openRegistry(options: StartOptions): () => Promise<OwnRegistry | undefi
 async function authenticateFaults({ ownClient }: StartOptions, cluster: Cluster): Promise<void> {
   if (ownClient === undefined) return
   const [{ faultsOf }, { Client }] = await Promise.all([
-    import('@actorlog/fault-injector/faults'),
+    import('@actorlog/fault-injector'),
     import('@actorlog/client'),
   ])
   faultsOf(cluster, {

@@ -3,10 +3,13 @@
 import { statSync } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { NEWEST_BROKER_KEYS, NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { type WithoutComments, withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import {
+  readTextFile,
+  type WithoutComments,
+  withoutJsonComments,
+  withoutSlashComments,
+} from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import { Environment, namesVariable } from '../input/variables.ts'
 import type { Io } from '../io.ts'

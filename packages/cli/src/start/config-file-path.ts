@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync } from 'node:fs'
 import { extname, join, resolve } from 'node:path'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 
 export const CONFIG_FILES: readonly string[] = ['yaml', 'yml', 'json', 'mjs', 'js'].map(
   (it) => `actorlog.config.${it}`,

@@ -1,7 +1,7 @@
 // The configuration file and the variables, as `start` takes them.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { readClientProperties } from '../connection/properties-file.ts'

@@ -4,7 +4,7 @@
 import { dirname, resolve } from 'node:path'
 import type { Acl } from '@actorlog/client'
 import { closestName, NEWEST_TOPIC_KEYS, settingText, TOPIC_KEYS } from '@actorlog/config'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import * as v from 'valibot'
 import { usageError } from '../command-error.ts'
 import { denialFault } from '../commands/acl-warnings.ts'
@@ -238,7 +238,7 @@ export async function readConfigFile(
   const provided =
     schemas.length === 0
       ? undefined
-      : (await import('@actorlog/cluster-api/schemas/provide')).readProvidedSchemas(path, schemas)
+      : (await import('@actorlog/cluster-api/schemas')).readProvidedSchemas(path, schemas)
   const texts = Object.entries({
     brokers,
     controllers,

@@ -1,8 +1,7 @@
 // Describes what can go wrong when a cluster starts, such as a taken port or a locked folder.
 
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import { ownCommand } from '@actorlog/user-io/own-command'
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
+import { ExplainedError, ownCommand } from '@actorlog/user-io'
+import { systemErrorText } from '@actorlog/user-io/text'
 import { CommandError } from '../command-error.ts'
 import { exitCodeOf } from '../exit-code-of.ts'
 import { exitCodes } from '../exit-codes.ts'

@@ -16,10 +16,9 @@ import {
   whyIgnored,
 } from '@actorlog/config'
 import { isLoopback } from '@actorlog/listeners/addresses'
-import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
-import type { HostPath } from '@actorlog/user-io/input/host-path'
-import { faultIn } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import type { HostPath } from '@actorlog/user-io/input'
+import { ConfigProviders, faultIn, isProviderParameter } from '@actorlog/user-io/input'
 import { usageError } from '../command-error.ts'
 import type { Io } from '../io.ts'
 import type { ConfigFile } from './config-file.ts'

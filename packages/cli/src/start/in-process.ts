@@ -2,9 +2,9 @@
 
 import { readFileSync } from 'node:fs'
 import { type ClusterOptions as BrokerOptions, syncProperties } from '@actorlog/broker'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import type { SecuredOptions } from '@actorlog/cluster-api/cluster/listener-options'
-import { EXEC_CLIENT_ID, RUN_HISTORY } from '@actorlog/cluster-history/facts/own-clients'
+import { Cluster } from '@actorlog/cluster-api'
+import type { SecuredOptions } from '@actorlog/cluster-api/start'
+import { EXEC_CLIENT_ID, RUN_HISTORY } from '@actorlog/cluster-history/facts'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import type { LogLine } from '@actorlog/telemetry'
 import { checkoutFolder } from '../project/project-folder.ts'

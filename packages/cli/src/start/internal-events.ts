@@ -1,7 +1,7 @@
 // Sums up the events of internal topics, of which one kill causes one for each of their many partitions.
 
 import type { ToldEvent } from '@actorlog/broker'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 
 /** Events that follow each other this closely have one cause. */
 const QUIET_MS = 1000

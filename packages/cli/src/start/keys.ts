@@ -1,7 +1,7 @@
 // Single-letter commands at the terminal of `start`, each confirmed with Enter.
 
 import { createInterface } from 'node:readline'
-import type { ChaosVerb } from '@actorlog/http-api/control/verbs'
+import type { ChaosVerb } from '@actorlog/http-api/verbs'
 import type { BrokerStatus, ClusterStatus } from '../control/cluster-status.ts'
 import { countsText } from '../control/cluster-status.ts'
 import { type Io, type Signs, type Styles, signsFor, stylesFor } from '../io.ts'

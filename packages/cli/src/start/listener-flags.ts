@@ -2,12 +2,12 @@
 
 import { dirname, join, resolve } from 'node:path'
 import type { StaticUser } from '@actorlog/access'
+import type { ResolvedListeners } from '@actorlog/listeners'
 import { portsFrom } from '@actorlog/listeners/addresses'
-import type { ResolvedListeners } from '@actorlog/listeners/listeners'
-import type { ConfigProviders } from '@actorlog/user-io/input/config-providers'
+import type { Warn } from '@actorlog/user-io'
+import type { ConfigProviders } from '@actorlog/user-io/input'
 import { makeRunFolder } from '@actorlog/user-io/state-folder'
-import { shellWord } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import { shellWord } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import { readPasswordFile } from '../input/password-file.ts'
 import type { Io } from '../io.ts'
@@ -49,7 +49,7 @@ export async function withListeners(
     names.length > 0 && names.some((await import('@actorlog/config')).isListenerSetting)
   const hasFlags = ['host', 'advertise', 'tls', 'sasl'].some((key) => flags[key] !== undefined)
   if (!hasFlags && !hasSettings && !context.needsSuperUser) return plain
-  const { ListenerError, resolveListeners } = await import('@actorlog/listeners/listeners')
+  const { ListenerError, resolveListeners } = await import('@actorlog/listeners')
   const { storedAuthority } = await import('@actorlog/io-node/local-authority')
   const authority =
     flags['tls'] === true ? storedAuthority(join(dirname(makeRunFolder(io.env)), 'tls')) : undefined

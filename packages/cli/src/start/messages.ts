@@ -1,7 +1,7 @@
 // The messages between the process at the terminal and the process that runs the cluster.
 
 import type { ToldEvent } from '@actorlog/broker'
-import type { ChaosVerb } from '@actorlog/http-api/control/verbs'
+import type { ChaosVerb } from '@actorlog/http-api/verbs'
 import type { LogLine } from '@actorlog/telemetry'
 import type { ClusterStatus } from '../control/cluster-status.ts'
 import type { ShownListener } from './access-lines.ts'

@@ -1,7 +1,7 @@
 // Each listener notices a program that answers on its port, also where the bind succeeds, as it does on macOS.
 import { once } from 'node:events'
 import { type AddressInfo, createServer, Server, Socket } from 'node:net'
-import { serveConsole } from '@actorlog/http-api/control/control-server'
+import { serveConsole } from '@actorlog/http-api'
 import { NodeSockets } from '@actorlog/io-node'
 import t from 'tap'
 import { checkPorts } from '../doctor/machine-checks.ts'

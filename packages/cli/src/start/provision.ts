@@ -4,8 +4,8 @@
 import type { StaticUser } from '@actorlog/access'
 import type { Cluster } from '@actorlog/broker'
 import type { Acl, Admin } from '@actorlog/client'
-import type { ProvidedSchema } from '@actorlog/cluster-api/schemas/provide'
-import { ownConnection } from '@actorlog/listeners/own-client'
+import type { ProvidedSchema } from '@actorlog/cluster-api/schemas'
+import { ownConnection } from '@actorlog/listeners/clients'
 import type { StartOptions } from './start-options.ts'
 
 /** What a cluster must have. */

@@ -2,11 +2,11 @@
 
 import { type Cluster, effectiveProperties } from '@actorlog/broker'
 import { type Admin, Client } from '@actorlog/client'
-import { resetCluster } from '@actorlog/cluster-api/cluster/reset'
-import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
-import { RESET_CLIENT_ID } from '@actorlog/cluster-history/facts/own-clients'
-import { ownConnection } from '@actorlog/listeners/own-client'
-import type { ResetOptions } from '@actorlog/operations/reset-options'
+import { resetCluster } from '@actorlog/cluster-api/reset'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas'
+import { RESET_CLIENT_ID } from '@actorlog/cluster-history/facts'
+import { ownConnection } from '@actorlog/listeners/clients'
+import type { ResetOptions } from '@actorlog/operations'
 import { createAtStart } from './provision.ts'
 import type { StartOptions } from './start-options.ts'
 

@@ -1,8 +1,8 @@
 // What a running cluster tells other commands about itself.
 
 import type { Cluster } from '@actorlog/broker'
-import type { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
-import { ownConnection, ownProperties } from '@actorlog/listeners/own-client'
+import type { OwnRegistry } from '@actorlog/cluster-api/schemas'
+import { ownConnection, ownProperties } from '@actorlog/listeners/clients'
 import { version } from '@actorlog/user-io/version'
 import type { RunFile } from '../control/run-file.ts'
 import { shownListeners } from './access-lines.ts'

@@ -5,7 +5,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { serialize } from 'node:v8'
 import type { Cluster } from '@actorlog/broker'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
+import { notesOf } from '@actorlog/cluster-history/facts'
 import { NOTES_SOCKET } from '../container-stand-in.ts'
 import { type ContainerSummary, summaryOf } from '../exec/container-outcomes.ts'
 import type { StartOptions } from '../start/start-options.ts'
@@ -38,7 +38,7 @@ export async function serveNotes(
       // Before the read too, since `docker stop` may kill this process meanwhile.
       write({ summary: { ...summary, records }, isFinal })
       if (reportsRecords) {
-        const { readTraceRecords } = await import('@actorlog/test-traces/trace/trace-records')
+        const { readTraceRecords } = await import('@actorlog/test-traces/trace')
         records = await readTraceRecords({ brokers: cluster, ownClient })
         write({ summary: { ...summary, records }, isFinal })
       }

@@ -1,7 +1,7 @@
 // Opens the HTTP server of `start` or `console` on the first free one of its ports.
 
-import type { ControlServer } from '@actorlog/http-api/control/http-server'
-import { ownCommand } from '@actorlog/user-io/own-command'
+import type { ControlServer } from '@actorlog/http-api'
+import { ownCommand } from '@actorlog/user-io'
 import { CommandError, usageError } from '../command-error.ts'
 import { exitCodes } from '../exit-codes.ts'
 import { portTaken } from './failure.ts'

@@ -11,12 +11,15 @@ import {
   propertyEntries,
   settingOfVariable,
 } from '@actorlog/config'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
-import { isProviderParameter } from '@actorlog/user-io/input/config-providers'
-import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
-import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
-import { plural } from '@actorlog/user-io/text/plural'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import {
+  faultIn,
+  isProviderParameter,
+  readTextFile,
+  warnOfLiteral,
+  withoutHashComments,
+} from '@actorlog/user-io/input'
+import { plural } from '@actorlog/user-io/text'
 import { usageError } from '../command-error.ts'
 import { Environment } from '../input/variables.ts'
 import type { Io } from '../io.ts'

@@ -2,15 +2,16 @@
 
 import { basename, resolve } from 'node:path'
 import {
+  areRacks,
   chosenKafkaVersion,
   chosenTiming,
+  limitWarnings,
+  RACKS_FORM,
   variableSource,
-} from '@actorlog/cluster-api/cluster/choices'
-import { limitWarnings } from '@actorlog/cluster-api/cluster/limit-warnings'
-import { areRacks, RACKS_FORM } from '@actorlog/cluster-api/cluster/racks'
-import { lengthFault, TOPIC_LENGTH_MAX } from '@actorlog/user-io/input/length'
+} from '@actorlog/cluster-api/start'
+import type { Warn } from '@actorlog/user-io'
+import { lengthFault, TOPIC_LENGTH_MAX } from '@actorlog/user-io/input'
 import { checkedName, dataFolder, homesIn } from '@actorlog/user-io/state-folder'
-import type { Warn } from '@actorlog/user-io/warn'
 import { usageError } from '../command-error.ts'
 import { wholeNumber } from '../globals.ts'
 import type { Io } from '../io.ts'

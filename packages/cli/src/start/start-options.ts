@@ -1,9 +1,9 @@
 // What `start` and `exec` make of their flags, variables and configuration file.
 
 import type { ListenerOptions } from '@actorlog/access'
-import type { DataRequest } from '@actorlog/cluster-api/stored-data/open-data'
+import type { DataRequest } from '@actorlog/cluster-api/stored-data'
 import type { KafkaVersion, Timing } from '@actorlog/config'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import type { Unapplied } from './image/block.ts'
 import type { Provision } from './provision.ts'
 

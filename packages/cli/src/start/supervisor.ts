@@ -4,7 +4,7 @@
 import { type ChildProcess, type ForkOptions, fork, type SpawnOptions } from 'node:child_process'
 import { type FSWatcher, watch } from 'node:fs'
 import { fileURLToPath } from 'node:url'
-import type { ChaosVerb } from '@actorlog/http-api/control/verbs'
+import type { ChaosVerb } from '@actorlog/http-api/verbs'
 import { markProcess } from '@actorlog/io-node'
 import { resolverOptions } from '@actorlog/io-node/thread-options'
 import { runFolder } from '@actorlog/user-io/state-folder'

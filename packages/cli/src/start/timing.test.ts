@@ -1,6 +1,6 @@
 // Where the timing of a cluster comes from.
 import { join } from 'node:path'
-import { brokerOptions } from '@actorlog/cluster-api/cluster/cluster-options'
+import { brokerOptions } from '@actorlog/cluster-api'
 import t from 'tap'
 import type { Io } from '../io.ts'
 import { startOptions } from './start-flags.ts'

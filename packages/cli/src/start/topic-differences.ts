@@ -2,7 +2,7 @@
 
 import type { Admin } from '@actorlog/client'
 import { NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 import type { AskedTopic } from './start-options.ts'
 
 /** One warning for each topic that differs. Only what is asked for in so many words is compared. */

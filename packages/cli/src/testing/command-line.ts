@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/cluster-program'
+import { ownProgram } from '@actorlog/cluster-api/start'
 
 const program = ownProgram()
 

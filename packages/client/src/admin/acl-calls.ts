@@ -1,13 +1,13 @@
 // Admin calls for ACLs.
 
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { describeAclsApi } from '@actorlog/protocol/client/29-describe-acls'
-import { createAclsApi } from '@actorlog/protocol/client/30-create-acls'
 import {
+  createAclsApi,
   type DeleteAclsRequestDeleteAclsFilter,
   deleteAclsApi,
-} from '@actorlog/protocol/client/31-delete-acls'
+  describeAclsApi,
+  metadataApi,
+} from '@actorlog/protocol/client'
 import { ActorlogError, invalidArgument } from '../errors.ts'
 import { meantName, type OptionNames } from '../unknown-options.ts'
 import { expectNone } from '../wire/refused.ts'

@@ -2,7 +2,7 @@
 // later. No request tells how far a broker is, so each is asked for the changed state itself.
 
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { ChangeVisibility, ConfigDescription, MetadataChange } from './admin.ts'

@@ -1,8 +1,7 @@
 // Admin calls for the settings of topics, brokers and groups.
 
 import { ALWAYS_IGNORED, ignoredNoteOf, ignoredWarnings } from '@actorlog/config/setting-warnings'
-import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
-import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
+import { describeConfigsApi, incrementalAlterConfigsApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { ConfigChange, ConfigDescription, ConfigResource } from './admin.ts'

@@ -2,7 +2,7 @@
 // repeated for groups whose coordinator has moved.
 
 import { errorCodes } from '@actorlog/protocol'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
+import { findCoordinatorApi } from '@actorlog/protocol/client'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { isRetriable, retrying } from '../retry.ts'

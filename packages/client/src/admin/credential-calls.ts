@@ -1,14 +1,14 @@
 // Admin calls for SCRAM users and delegation tokens.
 
-import { createDelegationTokenApi } from '@actorlog/protocol/client/38-create-delegation-token'
-import { renewDelegationTokenApi } from '@actorlog/protocol/client/39-renew-delegation-token'
-import { expireDelegationTokenApi } from '@actorlog/protocol/client/40-expire-delegation-token'
-import { describeDelegationTokenApi } from '@actorlog/protocol/client/41-describe-delegation-token'
-import { describeUserScramCredentialsApi } from '@actorlog/protocol/client/50-describe-user-scram-credentials'
 import {
   type AlterUserScramCredentialsRequestInput,
   alterUserScramCredentialsApi,
-} from '@actorlog/protocol/client/51-alter-user-scram-credentials'
+  createDelegationTokenApi,
+  describeDelegationTokenApi,
+  describeUserScramCredentialsApi,
+  expireDelegationTokenApi,
+  renewDelegationTokenApi,
+} from '@actorlog/protocol/client'
 import { type Duration, durationMs } from '../duration.ts'
 import { invalidArgument } from '../errors.ts'
 import type { ScramMechanism } from '../security/sasl-options.ts'

@@ -1,6 +1,5 @@
 // Admin calls for the data directories of one broker; only that broker can answer them.
-import { alterReplicaLogDirsApi } from '@actorlog/protocol/client/34-alter-replica-log-dirs'
-import { describeLogDirsApi } from '@actorlog/protocol/client/35-describe-log-dirs'
+import { alterReplicaLogDirsApi, describeLogDirsApi } from '@actorlog/protocol/client'
 import { expectNone } from '../wire/refused.ts'
 import type { LogDirectory, ReplicaMove } from './admin.ts'
 import type { Calls } from './calls.ts'

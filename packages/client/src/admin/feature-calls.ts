@@ -1,8 +1,11 @@
 // Admin calls for feature levels, which switch protocols on for a whole cluster (KIP-584).
 
 import { errorCodes } from '@actorlog/protocol'
-import { type ApiVersionsResponse, apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
-import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+import {
+  type ApiVersionsResponse,
+  apiVersionsApi,
+  updateFeaturesApi,
+} from '@actorlog/protocol/client'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { retrying } from '../retry.ts'

@@ -1,11 +1,14 @@
 // Admin calls for groups: listing and deleting them, and changing their members and offsets.
 
 import { errorCodes } from '@actorlog/protocol'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { type ListGroupsResponse, listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
-import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
-import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import {
+  deleteGroupsApi,
+  type ListGroupsResponse,
+  leaveGroupApi,
+  listGroupsApi,
+  offsetDeleteApi,
+  streamsGroupHeartbeatApi,
+} from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { GroupOffsets } from '../consumer/group-offsets.ts'
 import { ActorlogError } from '../errors.ts'

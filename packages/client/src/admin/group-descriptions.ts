@@ -1,16 +1,16 @@
 // Asks a coordinator what its groups are: their members, and their committed or start offsets.
 
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { describeGroupsApi } from '@actorlog/protocol/client/15-describe-groups'
-import { consumerGroupDescribeApi } from '@actorlog/protocol/client/69-consumer-group-describe'
-import { shareGroupDescribeApi } from '@actorlog/protocol/client/77-share-group-describe'
 import {
+  consumerGroupDescribeApi,
+  describeGroupsApi,
+  describeShareGroupOffsetsApi,
+  metadataApi,
+  offsetFetchApi,
   type StreamsGroupDescribeResponseDescribedGroup,
+  shareGroupDescribeApi,
   streamsGroupDescribeApi,
-} from '@actorlog/protocol/client/89-streams-group-describe'
-import { describeShareGroupOffsetsApi } from '@actorlog/protocol/client/90-describe-share-group-offsets'
+} from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { assignedPartitions, userDataIn } from '../consumer/group-exchange.ts'
 import { ActorlogError } from '../errors.ts'

@@ -1,7 +1,6 @@
 // The epochs of a consumer group, which only a verbose description shows.
 
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { consumerGroupDescribeApi } from '@actorlog/protocol/client/69-consumer-group-describe'
+import { consumerGroupDescribeApi, offsetFetchApi } from '@actorlog/protocol/client'
 import { expectNone } from '../wire/refused.ts'
 import type { GroupDescription, GroupEpochs } from './admin.ts'
 import type { Calls } from './calls.ts'

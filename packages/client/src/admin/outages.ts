@@ -1,8 +1,7 @@
 // Finds out what is unavailable, to explain why a call has timed out.
 
 import { activeControllerOf, errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { describeQuorumApi } from '@actorlog/protocol/client/55-describe-quorum'
+import { describeQuorumApi, metadataApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { refused } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'

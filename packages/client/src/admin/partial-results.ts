@@ -1,7 +1,7 @@
 // Asks leaders or all brokers. With `onUnavailable` it returns what can be had, and reports each part that is missing.
 
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'

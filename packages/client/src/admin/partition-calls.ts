@@ -1,6 +1,8 @@
 // Admin calls for the placement of partitions.
-import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client/45-alter-partition-reassignments'
-import { listPartitionReassignmentsApi } from '@actorlog/protocol/client/46-list-partition-reassignments'
+import {
+  alterPartitionReassignmentsApi,
+  listPartitionReassignmentsApi,
+} from '@actorlog/protocol/client'
 import { expectNone } from '../wire/refused.ts'
 import type { PartitionReassignment, PartitionTarget } from './admin.ts'
 import type { Calls } from './calls.ts'

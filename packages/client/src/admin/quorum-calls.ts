@@ -1,11 +1,11 @@
 // Admin calls for leadership: of the controller quorum, and of partitions.
 
 import { errorCodes } from '@actorlog/protocol'
-import { electLeadersApi } from '@actorlog/protocol/client/43-elect-leaders'
 import {
   type DescribeQuorumResponse,
   describeQuorumApi,
-} from '@actorlog/protocol/client/55-describe-quorum'
+  electLeadersApi,
+} from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { ActorlogError } from '../errors.ts'
 import { expectNone, refused } from '../wire/refused.ts'

@@ -1,7 +1,6 @@
 // Admin calls for client quotas (KIP-546).
 
-import { describeClientQuotasApi } from '@actorlog/protocol/client/48-describe-client-quotas'
-import { alterClientQuotasApi } from '@actorlog/protocol/client/49-alter-client-quotas'
+import { alterClientQuotasApi, describeClientQuotasApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { Calls } from './calls.ts'

@@ -1,6 +1,6 @@
 // Admin calls for records: deleting old ones.
 
-import { deleteRecordsApi } from '@actorlog/protocol/client/21-delete-records'
+import { deleteRecordsApi } from '@actorlog/protocol/client'
 import { askLeaders } from '../wire/leader-calls.ts'
 import type { LogStart, RecordDeletion } from './admin.ts'
 import type { Calls } from './calls.ts'

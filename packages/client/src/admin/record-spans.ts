@@ -2,7 +2,7 @@
 // offsets without one, and no request but Fetch tells where.
 
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { lastVersionWithNames } from '../consumer/fetch-exchange.ts'

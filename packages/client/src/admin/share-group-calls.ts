@@ -1,7 +1,6 @@
 // Admin calls that change the start offsets of share groups.
 
-import { alterShareGroupOffsetsApi } from '@actorlog/protocol/client/91-alter-share-group-offsets'
-import { deleteShareGroupOffsetsApi } from '@actorlog/protocol/client/92-delete-share-group-offsets'
+import { alterShareGroupOffsetsApi, deleteShareGroupOffsetsApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { expectNone } from '../wire/refused.ts'
 import type { GroupPosition } from './admin.ts'

@@ -1,8 +1,7 @@
 // Reads which offsets a share group has finished. Its coordinator reports only how many, and that number cannot tell a
 // marker that no member has fetched from a record that is still being worked on.
 
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
-import { readShareGroupStateApi } from '@actorlog/protocol/client/84-read-share-group-state'
+import { findCoordinatorApi, readShareGroupStateApi } from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'

@@ -2,10 +2,13 @@
 
 import { ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import { type MetadataResponse, metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
+import {
+  createPartitionsApi,
+  createTopicsApi,
+  deleteTopicsApi,
+  type MetadataResponse,
+  metadataApi,
+} from '@actorlog/protocol/client'
 import { placeOf } from '../consumer/assigned.ts'
 import { ActorlogError } from '../errors.ts'
 import { type AnyTopic, topicFieldNames } from '../topic.ts'

@@ -1,10 +1,12 @@
 // Admin calls for transactions and the producers of partitions.
 
 import { errorCodes } from '@actorlog/protocol'
-import { writeTxnMarkersApi } from '@actorlog/protocol/client/27-write-txn-markers'
-import { describeProducersApi } from '@actorlog/protocol/client/61-describe-producers'
-import { describeTransactionsApi } from '@actorlog/protocol/client/65-describe-transactions'
-import { listTransactionsApi } from '@actorlog/protocol/client/66-list-transactions'
+import {
+  describeProducersApi,
+  describeTransactionsApi,
+  listTransactionsApi,
+  writeTxnMarkersApi,
+} from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { durationMs } from '../duration.ts'
 import { ActorlogError } from '../errors.ts'

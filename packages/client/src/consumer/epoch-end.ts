@@ -1,6 +1,6 @@
 // Where an epoch ends in the current leader's log: anything read beyond that offset was never committed.
 
-import { offsetForLeaderEpochApi } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
+import { offsetForLeaderEpochApi } from '@actorlog/protocol/client'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import { placeOf } from './assigned.ts'
 import type { TopicPartition } from './consumer.ts'

@@ -6,7 +6,7 @@ import type {
   FetchRequestInput,
   FetchResponse,
   FetchResponsePartitionData,
-} from '@actorlog/protocol/client/01-fetch'
+} from '@actorlog/protocol/client'
 import type { ClusterView } from '../wire/cluster-view.ts'
 import { placeOf } from './assigned.ts'
 import type { PartitionFlow } from './partition-flow.ts'

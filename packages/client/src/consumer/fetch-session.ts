@@ -2,7 +2,7 @@
 // get a session (KIP-227): the broker remembers them, and requests and responses name only those that have changed.
 
 import { ZERO_UUID } from '@actorlog/bytes'
-import type { FetchResponse } from '@actorlog/protocol/client/01-fetch'
+import type { FetchResponse } from '@actorlog/protocol/client'
 import type { ClusterView } from '../wire/cluster-view.ts'
 import { placeOf } from './assigned.ts'
 import { type Asked, type FetchContent, noSession } from './fetch-exchange.ts'

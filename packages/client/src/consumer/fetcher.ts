@@ -9,7 +9,7 @@ import {
   type FetchResponse,
   type FetchResponsePartitionData,
   fetchApi,
-} from '@actorlog/protocol/client/01-fetch'
+} from '@actorlog/protocol/client'
 import { Deadline } from '../deadline.ts'
 import { type ActorlogError, bugOf } from '../errors.ts'
 import { backoffMs } from '../retry.ts'

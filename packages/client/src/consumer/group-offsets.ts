@@ -4,12 +4,10 @@ import { ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
 import {
   type OffsetCommitRequestInput,
-  offsetCommitApi,
-} from '@actorlog/protocol/client/08-offset-commit'
-import {
   type OffsetFetchRequestInput,
+  offsetCommitApi,
   offsetFetchApi,
-} from '@actorlog/protocol/client/09-offset-fetch'
+} from '@actorlog/protocol/client'
 import type { Deadline } from '../deadline.ts'
 import { withOutcome } from '../outcome.ts'
 import { retrying } from '../retry.ts'

@@ -6,7 +6,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type ConsumerGroupHeartbeatResponse,
   consumerGroupHeartbeatApi,
-} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+} from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'

@@ -4,10 +4,13 @@
 //   out ──join──▶ joined ──sync──▶ in (heartbeats) ──rebalance, or lost──▶ out …
 
 import { errorCodes } from '@actorlog/protocol'
-import { type JoinGroupResponse, joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
+import {
+  heartbeatApi,
+  type JoinGroupResponse,
+  joinGroupApi,
+  leaveGroupApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import { Deadline } from '../deadline.ts'
 import type { ActorlogError } from '../errors.ts'
 import { backoffMs, isRetriable } from '../retry.ts'

@@ -1,7 +1,7 @@
 // Consumers of one partition each, as the tasks of a kind of entity are, put the fetches that they make together into
 // one request. Their records then arrive together too, so their commits share a request and the broker's turn.
 
-import type { FetchResponse } from '@actorlog/protocol/client/01-fetch'
+import type { FetchResponse } from '@actorlog/protocol/client'
 import type { AnyTopic } from '../topic.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'
 import type { Asked } from './fetch-exchange.ts'

@@ -3,7 +3,7 @@
 // Expressions are matched here, in every group protocol, so that they have JavaScript's syntax and flags.
 
 import { isRegExp } from 'node:util/types'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
 import { type AnyTopic, rawTopic } from '../topic.ts'

@@ -3,7 +3,7 @@
 // The view alone cannot tell: it may still hold a topic that was deleted before the offset was taken.
 
 import { ZERO_UUID } from '@actorlog/bytes'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import type { AnyTopic } from '../topic.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import type { Cluster } from '../wire/cluster.ts'

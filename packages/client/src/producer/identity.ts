@@ -1,7 +1,7 @@
 // The identity of an idempotent producer: an id that the cluster assigns, and an epoch that the producer itself bumps
 // when its sequence numbers must restart.
 
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { initProducerIdApi } from '@actorlog/protocol/client'
 import type { ActorlogError } from '../errors.ts'
 import { backoffMs, isRetriable } from '../retry.ts'
 import type { Cluster } from '../wire/cluster.ts'

@@ -3,7 +3,7 @@
 
 import { type Uuid, ZERO_UUID } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client/00-produce'
+import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client'
 import { placeOf } from '../consumer/assigned.ts'
 import { ActorlogError } from '../errors.ts'
 import type { ClusterView, LeaderHint } from '../wire/cluster-view.ts'

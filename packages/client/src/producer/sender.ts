@@ -2,8 +2,8 @@
 // to each broker. Completes, retries, redirects or fails each batch as the answer requires.
 
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client/00-produce'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
+import type { ProduceRequestInput, ProduceResponse } from '@actorlog/protocol/client'
+import { produceApi } from '@actorlog/protocol/client'
 import { BATCH_BYTES_MAX, BatchBuilder, readRecords } from '@actorlog/records'
 import { ActorlogError, bugOf } from '../errors.ts'
 import { outcomeUnknown } from '../outcome.ts'

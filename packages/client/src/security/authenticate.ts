@@ -2,8 +2,7 @@
 
 import { isInstance, messageOf } from '@actorlog/io-node/errors'
 import { errorCodes } from '@actorlog/protocol'
-import { saslHandshakeApi } from '@actorlog/protocol/client/17-sasl-handshake'
-import { saslAuthenticateApi } from '@actorlog/protocol/client/36-sasl-authenticate'
+import { saslAuthenticateApi, saslHandshakeApi } from '@actorlog/protocol/client'
 import { Deadline } from '../deadline.ts'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'

@@ -1,7 +1,7 @@
 // Acknowledgements that wait for one request, as ranges of offsets by partition.
 
 import type { Uuid } from '@actorlog/bytes'
-import type { ShareFetchRequestAcknowledgementBatch } from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchRequestAcknowledgementBatch } from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { ActorlogError } from '../errors.ts'
 

@@ -1,6 +1,6 @@
 // What one fetch acquired in one partition: the records to deliver, and the offsets that hold none.
 
-import type { ShareFetchResponsePartitionData } from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchResponsePartitionData } from '@actorlog/protocol/client'
 import { lookupAt, recordAt } from '../consumer/delivery.ts'
 import { FetchedChunk } from '../consumer/fetched-chunk.ts'
 import type { AnyTopic } from '../topic.ts'

@@ -3,10 +3,7 @@
 
 import type { Millis } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
-import type {
-  ShareFetchResponse,
-  ShareFetchResponsePartitionData,
-} from '@actorlog/protocol/client/78-share-fetch'
+import type { ShareFetchResponse, ShareFetchResponsePartitionData } from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'
 import type { Cluster, Lane } from '../wire/cluster.ts'

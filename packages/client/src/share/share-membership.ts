@@ -2,10 +2,7 @@
 
 import { uuidFromBytes } from '@actorlog/bytes'
 import { errorCodes } from '@actorlog/protocol'
-import {
-  type ShareGroupHeartbeatResponse,
-  shareGroupHeartbeatApi,
-} from '@actorlog/protocol/client/76-share-group-heartbeat'
+import { type ShareGroupHeartbeatResponse, shareGroupHeartbeatApi } from '@actorlog/protocol/client'
 import { reportRetry } from '../consumer/member-faults.ts'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'

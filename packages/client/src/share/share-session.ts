@@ -2,8 +2,11 @@
 // It ends with its first failure, and the broker then releases its records; the consumer opens another.
 
 import { errorCodes } from '@actorlog/protocol'
-import { type ShareFetchResponse, shareFetchApi } from '@actorlog/protocol/client/78-share-fetch'
-import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
+import {
+  type ShareFetchResponse,
+  shareAcknowledgeApi,
+  shareFetchApi,
+} from '@actorlog/protocol/client'
 import { ActorlogError } from '../errors.ts'
 import type { BrokerLink } from '../wire/broker-link.ts'
 import { expectNone, refused } from '../wire/refused.ts'

@@ -1,19 +1,19 @@
 // Test support: the answers of the in-memory brokers, one function for each API.
 
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceRequest } from '@actorlog/protocol/client/00-produce'
 import type {
   FetchRequest,
   FetchResponsePartitionDataInput,
-} from '@actorlog/protocol/client/01-fetch'
-import type { ListOffsetsRequest } from '@actorlog/protocol/client/02-list-offsets'
-import type { MetadataRequest } from '@actorlog/protocol/client/03-metadata'
-import type { OffsetCommitRequest } from '@actorlog/protocol/client/08-offset-commit'
-import type { OffsetFetchRequest } from '@actorlog/protocol/client/09-offset-fetch'
-import type { FindCoordinatorRequest } from '@actorlog/protocol/client/10-find-coordinator'
-import type { HeartbeatRequest } from '@actorlog/protocol/client/12-heartbeat'
-import type { LeaveGroupRequest } from '@actorlog/protocol/client/13-leave-group'
-import type { OffsetForLeaderEpochRequest } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
+  FindCoordinatorRequest,
+  HeartbeatRequest,
+  LeaveGroupRequest,
+  ListOffsetsRequest,
+  MetadataRequest,
+  OffsetCommitRequest,
+  OffsetFetchRequest,
+  OffsetForLeaderEpochRequest,
+  ProduceRequest,
+} from '@actorlog/protocol/client'
 import type { MemoryCluster, MemoryTopic } from './memory-cluster.ts'
 import type { MemoryLog } from './memory-log.ts'
 import { portOf, spoken } from './memory-wire.ts'

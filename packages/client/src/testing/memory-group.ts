@@ -5,11 +5,9 @@ import { errorCodes } from '@actorlog/protocol'
 import type {
   JoinGroupRequest,
   JoinGroupResponseInput,
-} from '@actorlog/protocol/client/11-join-group'
-import type {
   SyncGroupRequest,
   SyncGroupResponseInput,
-} from '@actorlog/protocol/client/14-sync-group'
+} from '@actorlog/protocol/client'
 import type { VirtualWorld } from './virtual-world.ts'
 
 interface Member {

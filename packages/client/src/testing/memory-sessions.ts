@@ -1,7 +1,7 @@
 // Test support: fetch sessions (KIP-227) for the in-memory brokers, as Apache Kafka keeps them.
 
 import { errorCodes } from '@actorlog/protocol'
-import type { FetchRequest, FetchResponse } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequest, FetchResponse } from '@actorlog/protocol/client'
 import { answerers } from './memory-answers.ts'
 import type { MemoryCluster, Seen, Verdict } from './memory-cluster.ts'
 

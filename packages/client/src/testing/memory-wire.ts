@@ -2,30 +2,32 @@
 
 import { Reader } from '@actorlog/bytes'
 import { type AnyApi, encodeResponse, errorCodes, readRequestHeader } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { describeGroupsApi } from '@actorlog/protocol/client/15-describe-groups'
-import { listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { offsetForLeaderEpochApi } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
-import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
-import { describeQuorumApi } from '@actorlog/protocol/client/55-describe-quorum'
+import {
+  addOffsetsToTxnApi,
+  addPartitionsToTxnApi,
+  apiVersionsApi,
+  createPartitionsApi,
+  createTopicsApi,
+  deleteTopicsApi,
+  describeGroupsApi,
+  describeQuorumApi,
+  endTxnApi,
+  fetchApi,
+  findCoordinatorApi,
+  heartbeatApi,
+  initProducerIdApi,
+  joinGroupApi,
+  leaveGroupApi,
+  listGroupsApi,
+  listOffsetsApi,
+  metadataApi,
+  offsetCommitApi,
+  offsetFetchApi,
+  offsetForLeaderEpochApi,
+  produceApi,
+  syncGroupApi,
+  txnOffsetCommitApi,
+} from '@actorlog/protocol/client'
 
 /** The APIs that these brokers support. */
 export const spoken: readonly AnyApi[] = [

@@ -5,7 +5,7 @@
 // remembers it. Hence appends follow a committed transaction closely, and not where the epochs of an id run out.
 
 import { errorCodes } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
+import { produceApi } from '@actorlog/protocol/client'
 import { BatchBuilder, RecordBatch } from '@actorlog/records'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import { Deadline } from '../deadline.ts'

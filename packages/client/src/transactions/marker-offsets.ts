@@ -4,7 +4,7 @@
 
 import { exponentialBackoffMs } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
+import { fetchApi } from '@actorlog/protocol/client'
 import { RecordBatch, stepBatch } from '@actorlog/records'
 import { placeOf } from '../consumer/assigned.ts'
 import type { TopicPartition } from '../consumer/consumer.ts'

@@ -3,16 +3,16 @@
 // has its own epoch (KIP-890); otherwise the producer adds them first.
 
 import { type Api, errorCodes } from '@actorlog/protocol'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
-import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
 import {
+  addOffsetsToTxnApi,
+  addPartitionsToTxnApi,
+  apiVersionsApi,
   type DescribeTransactionsResponse,
   describeTransactionsApi,
-} from '@actorlog/protocol/client/65-describe-transactions'
+  endTxnApi,
+  initProducerIdApi,
+  txnOffsetCommitApi,
+} from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'

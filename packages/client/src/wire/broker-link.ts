@@ -3,7 +3,7 @@
 import type { Address, Socket } from '@actorlog/io-interfaces'
 import { TLS_FAILURE } from '@actorlog/io-node'
 import type { Api } from '@actorlog/protocol'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
+import { apiVersionsApi } from '@actorlog/protocol/client'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'
 import { backoffMs } from '../retry.ts'

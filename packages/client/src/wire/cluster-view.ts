@@ -4,7 +4,7 @@
 import { ZERO_UUID } from '@actorlog/bytes'
 import type { Address } from '@actorlog/io-interfaces'
 import { errorCodes } from '@actorlog/protocol'
-import type { MetadataResponse, MetadataResponseTopic } from '@actorlog/protocol/client/03-metadata'
+import type { MetadataResponse, MetadataResponseTopic } from '@actorlog/protocol/client'
 
 /** A broker and its address. */
 export interface BrokerView extends Address {

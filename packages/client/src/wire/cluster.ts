@@ -7,7 +7,7 @@ import {
   type MetadataRequestInput,
   type MetadataResponse,
   metadataApi,
-} from '@actorlog/protocol/client/03-metadata'
+} from '@actorlog/protocol/client'
 import type { Deadline } from '../deadline.ts'
 import type { ClientDoors } from '../doors.ts'
 import { ActorlogError } from '../errors.ts'

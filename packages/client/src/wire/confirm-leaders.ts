@@ -1,7 +1,7 @@
 // Finds out whether the leaders in the view have been replaced. A deposed leader goes on answering as if it led, but
 // its successor is one of the replicas, and knows better.
 
-import { type MetadataResponse, metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { type MetadataResponse, metadataApi } from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster } from './cluster.ts'

@@ -1,7 +1,7 @@
 // Finds the broker that coordinates a group or a transactional id, and caches it until that broker denies it.
 
 import { type Api, errorCodes } from '@actorlog/protocol'
-import { findCoordinatorApi } from '@actorlog/protocol/client/10-find-coordinator'
+import { findCoordinatorApi } from '@actorlog/protocol/client'
 import { Deadline } from '../deadline.ts'
 import { ActorlogError } from '../errors.ts'
 import { retrying } from '../retry.ts'

@@ -7,7 +7,7 @@ import {
   type ApiVersionsRequestInput,
   type ApiVersionsResponse,
   apiVersionsApi,
-} from '@actorlog/protocol/client/18-api-versions'
+} from '@actorlog/protocol/client'
 import type { Connection } from './connection.ts'
 import { refused } from './refused.ts'
 import { ApiVersions } from './versions.ts'

@@ -1,6 +1,6 @@
 // Looks up offsets by timestamp, or at an end of the log, at each partition's leader.
 
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { listOffsetsApi } from '@actorlog/protocol/client'
 import type { TopicPartition } from '../consumer/consumer.ts'
 import type { BrokerLink } from './broker-link.ts'
 import type { Cluster } from './cluster.ts'

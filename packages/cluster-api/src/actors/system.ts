@@ -33,7 +33,7 @@ export class System extends StreamsSystem {
     const system = await System.open(options, ['console'], (parts) => new System(parts))
     if (page === false) return system
     try {
-      const { serveSystem } = await import('@actorlog/http-api/system/serve')
+      const { serveSystem } = await import('@actorlog/http-api/system')
       const inspectActors = system.inspectActors.bind(system)
       const client = system.client.bind(system)
       system.showAt(await serveSystem({ system, inspectActors, client }, port))

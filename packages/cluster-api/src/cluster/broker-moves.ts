@@ -3,14 +3,16 @@
 
 import { setTimeout as pause } from 'node:timers/promises'
 import { ActorlogError, type Admin, type CallOptions, type TopicPartition } from '@actorlog/client'
-import { type Placed, rebalanced, withoutBroker } from '@actorlog/operations/partitions/spread'
 import {
   endThrottle,
   type Move,
+  type Placed,
+  rebalanced,
   throttle,
   unlessDeleted,
-} from '@actorlog/operations/partitions/throttling'
-import { plural, someOf } from '@actorlog/user-io/text/plural'
+  withoutBroker,
+} from '@actorlog/operations/partitions'
+import { plural, someOf } from '@actorlog/user-io/text'
 import { awaitOpenBrokers, type CordonedBroker, runningBrokers, setCordon } from './cordon.ts'
 import { retriedRead } from './retried-read.ts'
 

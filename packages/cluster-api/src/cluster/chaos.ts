@@ -3,24 +3,26 @@
 import { inspect } from 'node:util'
 import type { Cluster } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
-import type { Fault, FaultLimits, FaultSpec } from '@actorlog/fault-injector/fault'
-import { type FaultOptions, type Faults, faultsOf } from '@actorlog/fault-injector/faults'
+import type { Fault, FaultLimits, FaultSpec } from '@actorlog/fault-injector'
 import {
   brokerFault,
   type ClockFaults,
   clockFaults,
   type DiskFaults,
   diskFaults,
+  type FaultOptions,
+  type Faults,
+  faultsOf,
   type LinkEnd,
   type LinkFaults,
   linkFaults,
   partitionFault,
   type RespondOptions,
   respondFault,
-} from '@actorlog/fault-injector/short-forms'
+} from '@actorlog/fault-injector'
 import { builtInClassOf } from '@actorlog/io-interfaces'
 
-export type { Fault } from '@actorlog/fault-injector/fault'
+export type { Fault } from '@actorlog/fault-injector'
 
 /** A cluster on one thread has no more brokers. */
 const INDEX_MAX = 100

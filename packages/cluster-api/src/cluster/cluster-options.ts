@@ -22,8 +22,8 @@ import {
   settingText,
   type Timing,
 } from '@actorlog/config'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input/config-providers'
+import { ExplainedError } from '@actorlog/user-io'
+import { ConfigProviders, isProviderParameter } from '@actorlog/user-io/input'
 import { checkedName, dataFolder } from '@actorlog/user-io/state-folder'
 import { chosenKafkaVersion, chosenTiming, variableSource } from './choices.ts'
 import { areRacks, RACKS_FORM } from './racks.ts'

@@ -22,12 +22,11 @@ import {
   callOptionNames,
   refuseUnknownOptions,
 } from '@actorlog/client'
-import type { HttpAccess, HttpServer } from '@actorlog/http-api/serve'
-import { type ClientVariables, clientVariables } from '@actorlog/listeners/client-variables'
-import { ownConnection } from '@actorlog/listeners/own-client'
-import type { ResetOptions } from '@actorlog/operations/reset-options'
+import type { HttpAccess, HttpServer } from '@actorlog/http-api'
+import { type ClientVariables, clientVariables, ownConnection } from '@actorlog/listeners/clients'
+import type { ResetOptions } from '@actorlog/operations'
 import type { LogLine } from '@actorlog/telemetry'
-import { shutdownFailuresText } from '@actorlog/user-io/text/shutdown-failures'
+import { shutdownFailuresText } from '@actorlog/user-io/text'
 import type { OwnRegistry } from '../schemas/own-registry.ts'
 import type { ProvidedSchema } from '../schemas/provide.ts'
 import { forgetContent } from '../schemas/registry-content.ts'

@@ -2,10 +2,10 @@
 
 import type { Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import type { HttpServer } from '@actorlog/http-api/serve'
-import type { OwnClient } from '@actorlog/listeners/own-client'
-import type { ResetOptions } from '@actorlog/operations/reset-options'
+import { notesOf } from '@actorlog/cluster-history/facts'
+import type { HttpServer } from '@actorlog/http-api'
+import type { OwnClient } from '@actorlog/listeners/clients'
+import type { ResetOptions } from '@actorlog/operations'
 import type { ClusterOptions } from './cluster-options.ts'
 
 /** What the server's owner does on request, and where it listens besides loopback. */
@@ -36,7 +36,7 @@ export async function serveHttp(
     throw new ActorlogError('INVALID_ARGUMENT', `http must be true or a port, not ${http}`)
   }
   await notesOf(brokers).begin()
-  const { serve } = await import('@actorlog/http-api/serve')
+  const { serve } = await import('@actorlog/http-api')
   try {
     return await serve(
       { cluster: brokers, stop, reset, ownClient },

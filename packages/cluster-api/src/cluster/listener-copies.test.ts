@@ -2,7 +2,7 @@
 
 import { compileScenario } from '@actorlog/chaos/scenario'
 import { ApplicationHistory, HARNESS_CLIENT_ID } from '@actorlog/chaos-run'
-import { programsOf } from '@actorlog/chaos-run-live/programs'
+import { programsOf } from '@actorlog/chaos-run-live/testing'
 import { Client } from '@actorlog/client'
 import t from 'tap'
 import { Cluster } from './cluster.ts'

@@ -3,7 +3,7 @@
 import type { ClusterOptions as BrokerOptions } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
 import { isListenerSetting } from '@actorlog/config'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import { errorCodes } from '@actorlog/protocol'
 import { type ClusterOptions, warnOfSettings, withProviders } from './cluster-options.ts'
 
@@ -39,7 +39,7 @@ export async function withListeners(
   const isAsked = tls || needsSuperUser || (host ?? advertise ?? sasl) !== undefined
   if (!isAsked && !Object.keys(plain.properties).some(isListenerSetting))
     return { brokerOptions: plain }
-  const { ListenerError, resolveListeners } = await import('@actorlog/listeners/listeners')
+  const { ListenerError, resolveListeners } = await import('@actorlog/listeners')
   const { newAuthority } = await import('@actorlog/io-node/local-authority')
   const authority = tls ? newAuthority() : undefined
   try {

@@ -12,9 +12,9 @@ import {
   type GroupListing,
   nodeDoors,
 } from '@actorlog/client'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { faultsOf } from '@actorlog/fault-injector/faults'
-import type { ResetOptions } from '@actorlog/operations/reset-options'
+import { notesOf } from '@actorlog/cluster-history/facts'
+import { faultsOf } from '@actorlog/fault-injector'
+import type { ResetOptions } from '@actorlog/operations'
 import { keepingSchemaIds } from '../schemas/keep-ids.ts'
 import { emptyTopics } from './empty-topics.ts'
 import { brokersUntil } from './until.ts'

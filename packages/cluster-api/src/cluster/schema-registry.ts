@@ -2,10 +2,10 @@
 
 import type { ClusterOptions as BrokerOptions, Cluster as Brokers } from '@actorlog/broker'
 import { ActorlogError } from '@actorlog/client'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { registryOf } from '@actorlog/fault-injector/registry-of'
+import { notesOf } from '@actorlog/cluster-history/facts'
+import { registryOf } from '@actorlog/fault-injector'
 import { emitRedactedWarning } from '@actorlog/io-node/credentials'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import type { OwnRegistry } from '../schemas/own-registry.ts'
 import type { ProvidedSchema } from '../schemas/provide.ts'
 import type { ClusterOptions } from './cluster-options.ts'

@@ -12,9 +12,8 @@ import {
   onAbort,
   refuseUnknownOptions,
 } from '@actorlog/client'
-import { workLeft } from '@actorlog/operations/groups/blocked-work'
-import { findGroup } from '@actorlog/operations/groups/lag'
-import { plural } from '@actorlog/user-io/text/plural'
+import { findGroup, workLeft } from '@actorlog/operations/groups'
+import { plural } from '@actorlog/user-io/text'
 
 const defaultTimeoutMs = 30_000
 /** The interval of checks without events, and the time that a check may take at first. */

@@ -1,8 +1,7 @@
 // The facts of one test, as a fixture gets them from the HTTP API.
 
 import { eventually } from '@actorlog/assert/eventually'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
+import { notesOf, outcomeOf } from '@actorlog/cluster-history/facts'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'

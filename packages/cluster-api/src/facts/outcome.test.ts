@@ -1,10 +1,14 @@
 // The counts and facts of `exec`, from the notes of brokers in this process.
 import { eventually } from '@actorlog/assert/eventually'
 import type { Activity } from '@actorlog/broker'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { type Outcome, outcomeOf } from '@actorlog/cluster-history/facts/outcome'
-import { failureLines, stoppedLine } from '@actorlog/cluster-history/facts/outcome-text'
-import { RegistryNotes } from '@actorlog/cluster-history/facts/registry-notes'
+import {
+  failureLines,
+  notesOf,
+  type Outcome,
+  outcomeOf,
+  RegistryNotes,
+  stoppedLine,
+} from '@actorlog/cluster-history/facts'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'

@@ -1,8 +1,6 @@
 // The reasons of refusals, and the clients that a fact blames, from single requests to a broker in this process.
 import { eventually } from '@actorlog/assert/eventually'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { factText } from '@actorlog/cluster-history/facts/fact-text'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
+import { factText, notesOf, outcomeOf } from '@actorlog/cluster-history/facts'
 import { type Api, errorCodes } from '@actorlog/protocol'
 import * as apis from '@actorlog/protocol/client'
 import { Kafka, logLevel, Partitioners } from 'kafkajs'

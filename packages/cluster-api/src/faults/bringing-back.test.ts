@@ -1,7 +1,7 @@
 // A broker that is restarted or resumed is free of the faults that stopped it, however they were written.
 
 import { eventually } from '@actorlog/assert/eventually'
-import type { FaultSpec } from '@actorlog/fault-injector/fault'
+import type { FaultSpec } from '@actorlog/fault-injector'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 

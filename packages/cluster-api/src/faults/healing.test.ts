@@ -1,7 +1,7 @@
 // Healing a fault releases what it still holds. Each fault here would hold for longer than the test may take.
 
 import { eventually } from '@actorlog/assert/eventually'
-import type { FaultSpec } from '@actorlog/fault-injector/fault'
+import type { FaultSpec } from '@actorlog/fault-injector'
 import t from 'tap'
 import { Lab, timed, type Wire } from './fixtures/lab.ts'
 

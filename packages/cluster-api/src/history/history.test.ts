@@ -5,14 +5,15 @@ import { createRequire } from 'node:module'
 import { connect } from 'node:net'
 import { connect as connectSecurely } from 'node:tls'
 import { eventually } from '@actorlog/assert/eventually'
-import { idleBrokerWaitMs } from '@actorlog/cluster-history/facts/avoidable-waits'
-import { RUN_HISTORY } from '@actorlog/cluster-history/facts/own-clients'
+import { idleBrokerWaitMs, RUN_HISTORY } from '@actorlog/cluster-history/facts'
 import { encodeRequest } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
-import { apiVersionsApi } from '@actorlog/protocol/client/18-api-versions'
+import {
+  apiVersionsApi,
+  fetchApi,
+  joinGroupApi,
+  listGroupsApi,
+  metadataApi,
+} from '@actorlog/protocol/client'
 import kafkajs, { type Consumer, type ConsumerRunConfig, Kafka } from 'kafkajs'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'

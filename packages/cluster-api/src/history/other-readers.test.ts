@@ -1,9 +1,7 @@
 // The events and facts of share groups, and of clients that only look offsets up, on a whole cluster.
 import { eventually } from '@actorlog/assert/eventually'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
-import { factMessage } from '@actorlog/cluster-history/facts/outcome-text'
-import { eventText, subjectText } from '@actorlog/cluster-history/history/event-text'
+import { factMessage, notesOf, outcomeOf } from '@actorlog/cluster-history/facts'
+import { eventText, subjectText } from '@actorlog/cluster-history/history'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 

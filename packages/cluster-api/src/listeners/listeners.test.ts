@@ -6,7 +6,7 @@ import { createServer } from 'node:http'
 import { connect } from 'node:net'
 import { connect as connectTls } from 'node:tls'
 import { newAuthority } from '@actorlog/io-node/local-authority'
-import { type ListenerRequest, resolveListeners } from '@actorlog/listeners/listeners'
+import { type ListenerRequest, resolveListeners } from '@actorlog/listeners'
 import t from 'tap'
 import { Cluster } from '../cluster/cluster.ts'
 

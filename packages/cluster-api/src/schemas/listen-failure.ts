@@ -1,6 +1,6 @@
 // The error for a schema registry whose port cannot be opened.
 
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 
 /** `withFreePort` is the command to try instead. */
 export function listenFailure(

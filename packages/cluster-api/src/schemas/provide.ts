@@ -4,9 +4,8 @@ import { dirname, resolve } from 'node:path'
 import { ActorlogError } from '@actorlog/client'
 import type { CompatibilityLevel } from '@actorlog/record-schemas'
 import { type RegistryConnection, SchemaRegistryClient } from '@actorlog/schema-registry/client'
-import { ExplainedError, usageError } from '@actorlog/user-io/explained-error'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { ExplainedError, usageError } from '@actorlog/user-io'
+import { readTextFile, withoutSlashComments } from '@actorlog/user-io/input'
 import { compatibilityOf, type GivenSchema, schemaIn, withVersions } from './schema-file.ts'
 
 /** A schema that a subject must have. */

@@ -11,8 +11,8 @@ import {
   type SchemaType,
 } from '@actorlog/record-schemas'
 import type { NewSchema, SchemaRegistryClient } from '@actorlog/schema-registry/client'
-import { usageError } from '@actorlog/user-io/explained-error'
-import { withoutJsonComments } from '@actorlog/user-io/input/json-comments'
+import { usageError } from '@actorlog/user-io'
+import { withoutJsonComments } from '@actorlog/user-io/input'
 import * as v from 'valibot'
 
 const BY_EXTENSION: Partial<Record<string, SchemaType>> = { '.avsc': 'AVRO', '.proto': 'PROTOBUF' }

@@ -2,7 +2,7 @@
 import { join } from 'node:path'
 import { nodeFiles } from '@actorlog/io-node'
 import { parseRepro } from '@actorlog/simulator/repro'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile } from '@actorlog/user-io/input'
 import type { Subject } from './subject.ts'
 
 /** The most repro files to read. */

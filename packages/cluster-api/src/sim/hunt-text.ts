@@ -4,7 +4,7 @@ import { faultKind } from '@actorlog/chaos'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import type { TimelineEntry } from '@actorlog/simulator'
 import { storyOf } from '@actorlog/simulator/search'
-import { count, plural } from '@actorlog/user-io/text/plural'
+import { count, plural } from '@actorlog/user-io/text'
 import type { Failure, Hunt } from './hunt.ts'
 
 /** The most names in one line. */

@@ -16,7 +16,7 @@ import {
   promiseOf,
   search,
 } from '@actorlog/simulator/search'
-import { ownCommand } from '@actorlog/user-io/own-command'
+import { ownCommand } from '@actorlog/user-io'
 import { version } from '@actorlog/user-io/version'
 import { CheckingPool, isRepeatable } from './checking-pool.ts'
 import { Inconclusive } from './inconclusive.ts'

@@ -1,8 +1,8 @@
 // Each option for a duration takes a Temporal.Duration, and each for a Date an Instant or a ZonedDateTime.
 import { compileScenario, fault, faults, scenario } from '@actorlog/chaos/scenario'
 import { type CallOptions, type Duration, topic } from '@actorlog/client'
-import type { FaultSpec } from '@actorlog/fault-injector/fault'
-import { clockFaults, linkFaults } from '@actorlog/fault-injector/short-forms'
+import type { FaultSpec } from '@actorlog/fault-injector'
+import { clockFaults, linkFaults } from '@actorlog/fault-injector'
 import { actor, entity, processor, workflow } from '@actorlog/stateful-system'
 import t, { containing } from 'tap'
 import { System } from '../actors/system.ts'

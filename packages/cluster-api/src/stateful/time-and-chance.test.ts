@@ -3,7 +3,7 @@
 import { rejects } from 'node:assert/strict'
 import { randomBytes, randomInt, randomUUIDv7 } from 'node:crypto'
 import { actor, workflow } from '@actorlog/stateful-system'
-import { monotonicClocks, wallClocks } from '@actorlog/workflows/fixtures/clocks'
+import { monotonicClocks, wallClocks } from '@actorlog/workflows/testing'
 import t, { containing } from 'tap'
 import { withSystem } from '../test/with-system.ts'
 import { ONE } from './fixtures/workflows.ts'

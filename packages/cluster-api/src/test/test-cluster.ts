@@ -2,9 +2,7 @@
 
 import { awaitMetadata, type History } from '@actorlog/broker'
 import { ActorlogError, type AnyTopic, type NewTopic } from '@actorlog/client'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
-import { testHistoryText, testText } from '@actorlog/cluster-history/facts/outcome-text'
+import { notesOf, outcomeOf, testHistoryText, testText } from '@actorlog/cluster-history/facts'
 import { Cluster } from '../cluster/cluster.ts'
 import type { ClusterOptions } from '../cluster/cluster-options.ts'
 import { appendTo } from './failed-test.ts'

@@ -1,9 +1,13 @@
 // Ties a cluster's life to the hooks of a test file or of a `describe` block.
 
 import { ActorlogError } from '@actorlog/client'
-import { type Notes, notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
-import { failedSetUpText, setUpText } from '@actorlog/cluster-history/facts/outcome-text'
+import {
+  failedSetUpText,
+  type Notes,
+  notesOf,
+  outcomeOf,
+  setUpText,
+} from '@actorlog/cluster-history/facts'
 import { Cluster } from '../cluster/cluster.ts'
 import {
   afterTest,

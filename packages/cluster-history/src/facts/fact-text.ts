@@ -1,6 +1,6 @@
 // One fact as a sentence.
 import { seconds } from '@actorlog/io-interfaces/wording'
-import { count, plural, someOf } from '@actorlog/user-io/text/plural'
+import { count, plural, someOf } from '@actorlog/user-io/text'
 import { REFETCH_CAUSES, rangeText, removalText } from '../history/event-text.ts'
 import type { Fact, UnreadCause } from './fact.ts'
 

@@ -1,7 +1,6 @@
 // An outcome for people and as JSON: the last lines of `exec`, and the lines in the report of a test.
 import type { History } from '@actorlog/broker'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { plural, printable } from '@actorlog/user-io/text'
 import { END_LINES, historyLines, timeOfDay } from '../history/history-text.ts'
 import type { Fact } from './fact.ts'
 import { factText } from './fact-text.ts'

@@ -1,6 +1,6 @@
 // One event of the history as the rest of a sentence, whose subject is its client or else the cluster.
 import type { HistoryEvent, HistoryEventOf, MemberRemoval } from '@actorlog/broker'
-import { count, plural, someOf } from '@actorlog/user-io/text/plural'
+import { count, plural, someOf } from '@actorlog/user-io/text'
 
 const DURATION_MS_SHOWN = 100
 

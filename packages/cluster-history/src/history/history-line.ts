@@ -1,6 +1,6 @@
 // The history as single lines of JSON, which `logs` gets from a running cluster or from a file.
 import type { HistoryEvent } from '@actorlog/broker'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 
 /** Stands for events that are missing at its place. */
 interface Omission {

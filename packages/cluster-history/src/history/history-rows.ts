@@ -1,7 +1,7 @@
 // Events as the rows of a page: of the console, or of a trace.
 import type { HistoryEvent } from '@actorlog/broker'
 import type { HistoryRow } from '@actorlog/console'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { eventText, subjectText } from './event-text.ts'
 
 /** The result gives the row of one of these events. */

@@ -2,8 +2,7 @@
 import type { History, HistoryEvent } from '@actorlog/broker'
 import { overhangText, type TimeSpan } from '@actorlog/console/history-filter'
 import { secondsAfter } from '@actorlog/console/seconds'
-import { plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { plural, printable } from '@actorlog/user-io/text'
 import { durationText, eventText, subjectText, wordingOf } from './event-text.ts'
 
 /** The lines that a failed test gets. */

@@ -1,13 +1,11 @@
 // `exec --docker` from its flags to its last line. It has no cluster of its own.
 
-import { execOutput } from '@actorlog/cli/exec/exec-output'
-import { outcomeTeller } from '@actorlog/cli/exec/tell-outcome'
-import { exitCodes } from '@actorlog/cli/exit-codes'
+import { exitCodes } from '@actorlog/cli/command-parts'
+import { execOutput, outcomeTeller } from '@actorlog/cli/exec'
 import type { Io } from '@actorlog/cli/io'
-import { runnerLinesOf } from '@actorlog/test-traces/spans/runner-lines'
-import { RECORDS_VARIABLE } from '@actorlog/test-traces/trace/kept-records'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { runnerLinesOf } from '@actorlog/test-traces/spans'
+import { RECORDS_VARIABLE } from '@actorlog/test-traces/trace'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import {
   brokerChoices,
   listIn,

@@ -1,7 +1,7 @@
 // This installation of actorlog as an npm package for its image.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/cluster-program'
+import { ownProgram } from '@actorlog/cluster-api/start'
 import { version } from '@actorlog/user-io/version'
 import type { FileContents } from '../index.ts'
 import { installedDependencies, manifestIn, neededBy } from './installed-dependencies.ts'

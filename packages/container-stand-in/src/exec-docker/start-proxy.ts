@@ -1,11 +1,11 @@
 // `exec --docker`: serves the user's engine on a private socket, with our image in the place of Kafka's.
 import { deserialize } from 'node:v8'
 import type { RunningEngine } from '@actorlog/cli/container-stand-in'
-import { ContainerOutcomes } from '@actorlog/cli/exec/container-outcomes'
+import { ContainerOutcomes } from '@actorlog/cli/exec'
 import type { Io } from '@actorlog/cli/io'
-import type { RunNotes } from '@actorlog/cli/start/run-notes'
-import type { FactsSource } from '@actorlog/cluster-history/facts/facts-source'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { RunNotes } from '@actorlog/cli/start'
+import type { FactsSource } from '@actorlog/cluster-history/facts'
+import type { Warn } from '@actorlog/user-io'
 import { checkedImages, openSocketFolder } from '../exec-testcontainers/engine-socket.ts'
 import {
   ClientConfig,

@@ -2,11 +2,9 @@
 
 import { addAbortListener } from 'node:events'
 import { stripVTControlCharacters } from 'node:util'
-import { CommandError } from '@actorlog/cli/command-error'
-import { exitCodes } from '@actorlog/cli/exit-codes'
+import { CommandError, exitCodes, warner } from '@actorlog/cli/command-parts'
 import type { Io } from '@actorlog/cli/io'
-import { warner } from '@actorlog/cli/output/warning'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable } from '@actorlog/user-io/text'
 import { buildImage, ClientConfig, EngineClient, findEngine, type ImageVariant } from '../index.ts'
 import { packageFiles } from './own-package.ts'
 

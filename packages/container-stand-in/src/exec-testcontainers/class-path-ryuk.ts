@@ -3,8 +3,8 @@
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
-import { readBounded } from '@actorlog/user-io/input/text-file'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { readBounded } from '@actorlog/user-io/input'
 
 const BUILD_FILES = [
   'pom.xml',

@@ -1,24 +1,18 @@
 // The cluster of one broker that stands in for a Kafka container. It runs on this thread, with its data in memory.
 
 import type { HistoryEvent } from '@actorlog/broker'
+import { plainLogText } from '@actorlog/cli/command-parts'
 import type { BrokerChoices } from '@actorlog/cli/container-stand-in'
-import {
-  type ContainerOutcomes,
-  type ContainerSummary,
-  summaryOf,
-} from '@actorlog/cli/exec/container-outcomes'
-import { plainLogText } from '@actorlog/cli/output/log-text'
-import { gatherSettings } from '@actorlog/cli/start/gathered-settings'
-import { createAtStart } from '@actorlog/cli/start/provision'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { type Notes, notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { EXEC_CLIENT_ID, RUN_HISTORY } from '@actorlog/cluster-history/facts/own-clients'
+import { type ContainerOutcomes, type ContainerSummary, summaryOf } from '@actorlog/cli/exec'
+import { createAtStart, gatherSettings } from '@actorlog/cli/start'
+import { Cluster } from '@actorlog/cluster-api'
+import { EXEC_CLIENT_ID, type Notes, notesOf, RUN_HISTORY } from '@actorlog/cluster-history/facts'
 import { DEFAULT_KAFKA_VERSION } from '@actorlog/config'
-import { resolveListeners } from '@actorlog/listeners/listeners'
-import { type OwnClient, ownConnection, ownProperties } from '@actorlog/listeners/own-client'
+import { resolveListeners } from '@actorlog/listeners'
+import { type OwnClient, ownConnection, ownProperties } from '@actorlog/listeners/clients'
 import { isEnabled } from '@actorlog/telemetry'
-import type { KeptRecords } from '@actorlog/test-traces/trace/kept-records'
-import { withHostPaths } from '@actorlog/user-io/input/host-path'
+import type { KeptRecords } from '@actorlog/test-traces/trace'
+import { withHostPaths } from '@actorlog/user-io/input'
 import {
   type Broker,
   type BrokerAdmin,
@@ -188,7 +182,7 @@ export class ContainerBroker implements Broker {
   async #readRecords(): Promise<void> {
     const brokers = this.#cluster.ownBrokers
     if (!this.#keepsRecords || brokers.brokers[0]?.state !== 'running') return
-    const { readTraceRecords } = await import('@actorlog/test-traces/trace/trace-records')
+    const { readTraceRecords } = await import('@actorlog/test-traces/trace')
     this.#records = await readTraceRecords({ brokers, ownClient: this.#ownClient })
   }
 }

@@ -1,7 +1,7 @@
 // The facts and the history of one test, from the containers that have run during that test.
 
-import { ContainerOutcomes, type ContainerSummary } from '@actorlog/cli/exec/container-outcomes'
-import type { FactsSource, TestFacts } from '@actorlog/cluster-history/facts/facts-source'
+import { ContainerOutcomes, type ContainerSummary } from '@actorlog/cli/exec'
+import type { FactsSource, TestFacts } from '@actorlog/cluster-history/facts'
 
 /** The broker of a container that exists. */
 export interface MarkedBroker {

@@ -1,10 +1,9 @@
 // The schema registry that stands in for a cp-schema-registry container.
 
 import type { Cluster as Brokers } from '@actorlog/broker'
-import { OwnRegistry } from '@actorlog/cluster-api/schemas/own-registry'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { EXEC_CLIENT_ID } from '@actorlog/cluster-history/facts/own-clients'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import { OwnRegistry } from '@actorlog/cluster-api/schemas'
+import { EXEC_CLIENT_ID, notesOf } from '@actorlog/cluster-history/facts'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import { COMPATIBILITY_LEVELS } from '@actorlog/record-schemas'
 import type { Registry, RegistrySettings } from '../index.ts'
 

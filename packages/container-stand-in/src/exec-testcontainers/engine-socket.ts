@@ -14,14 +14,13 @@ import {
 import { connect } from 'node:net'
 import { homedir, tmpdir } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { usageError } from '@actorlog/cli/command-error'
+import { usageError } from '@actorlog/cli/command-parts'
 import type { Io } from '@actorlog/cli/io'
 import { parseProperties } from '@actorlog/config'
 import { isProcessAlive, makePrivateFolder } from '@actorlog/io-node'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
-import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
+import type { Warn } from '@actorlog/user-io'
+import { faultIn, readTextFile, withoutHashComments } from '@actorlog/user-io/input'
 import { makeRunFolder } from '@actorlog/user-io/state-folder'
-import type { Warn } from '@actorlog/user-io/warn'
 import { declaredImages, EngineError, OTHER_ENGINE_VARIABLES } from '../index.ts'
 
 /** macOS takes no longer path for a socket, and Node would cut it short in silence. */

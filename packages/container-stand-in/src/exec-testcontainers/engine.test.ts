@@ -15,7 +15,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome, WITH_SIGNALS } from '@actorlog/cli/testing/command-line'
+import { CommandHome, WITH_SIGNALS } from '@actorlog/cli/testing'
 import t, { containing } from 'tap'
 import { Docker, tarOf } from './fixtures/docker.ts'
 

@@ -1,13 +1,10 @@
 // `exec --testcontainers --no-cluster` from its flags to its last line.
 
-import { brokerLog } from '@actorlog/cli/exec/broker-log'
-import { execOutput } from '@actorlog/cli/exec/exec-output'
-import { outcomeTeller } from '@actorlog/cli/exec/tell-outcome'
-import { exitCodes } from '@actorlog/cli/exit-codes'
+import { exitCodes } from '@actorlog/cli/command-parts'
+import { brokerLog, execOutput, outcomeTeller } from '@actorlog/cli/exec'
 import type { Io } from '@actorlog/cli/io'
-import { runnerLinesOf } from '@actorlog/test-traces/spans/runner-lines'
-import { jsonLine } from '@actorlog/user-io/text/json'
-import { printable } from '@actorlog/user-io/text/printable'
+import { runnerLinesOf } from '@actorlog/test-traces/spans'
+import { jsonLine, printable } from '@actorlog/user-io/text'
 import { startEngine } from './start-engine.ts'
 import { brokerChoices, listIn, refuseClusterFlags, runOnEngine } from './without-cluster.ts'
 

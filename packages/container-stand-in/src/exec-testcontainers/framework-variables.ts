@@ -1,10 +1,9 @@
 // Keeps the variables of Spring and Quix from overriding the address that a test takes from its container.
 
 import type { Io } from '@actorlog/cli/io'
-import { frameworkVariables } from '@actorlog/cluster-api/cluster/address-variables'
-import type { Cluster } from '@actorlog/cluster-api/cluster/cluster'
-import { notesOf } from '@actorlog/cluster-history/facts/cluster-notes'
-import { outcomeOf } from '@actorlog/cluster-history/facts/outcome'
+import type { Cluster } from '@actorlog/cluster-api'
+import { frameworkVariables } from '@actorlog/cluster-api/start'
+import { notesOf, outcomeOf } from '@actorlog/cluster-history/facts'
 import { type Engine, openBootstrapSwitch } from '../index.ts'
 
 /** Undefined for a cluster with TLS, SASL or another host: whoever has asked for those means that cluster. */

@@ -2,7 +2,7 @@
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome } from '@actorlog/cli/testing/command-line'
+import { CommandHome } from '@actorlog/cli/testing'
 import t from 'tap'
 import { Docker } from './fixtures/docker.ts'
 

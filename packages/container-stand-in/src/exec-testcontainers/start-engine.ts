@@ -1,7 +1,7 @@
 // `exec --testcontainers`: serves the Engine API on a private socket, with this process's brokers behind it.
 
 import type { EngineOptions, RunningEngine } from '@actorlog/cli/container-stand-in'
-import { ContainerOutcomes } from '@actorlog/cli/exec/container-outcomes'
+import { ContainerOutcomes } from '@actorlog/cli/exec'
 import { Engine, engineVariables, serveEngine } from '../index.ts'
 import { scriptTable } from '../kafka-scripts/script-table.ts'
 import { ryukImagesOfProject } from './class-path-ryuk.ts'

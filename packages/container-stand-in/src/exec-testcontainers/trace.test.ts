@@ -1,7 +1,6 @@
 // The trace of `exec --testcontainers`.
 
-import { traceIn } from '@actorlog/cli/exec/fixtures/trace-json'
-import { CommandHome } from '@actorlog/cli/testing/command-line'
+import { CommandHome, traceIn } from '@actorlog/cli/testing'
 import t from 'tap'
 import { Docker } from './fixtures/docker.ts'
 

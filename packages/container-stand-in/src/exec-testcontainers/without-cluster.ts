@@ -1,18 +1,14 @@
 // What `exec --docker` and `exec --testcontainers --no-cluster` share: their only brokers are those of containers.
 
-import { usageError } from '@actorlog/cli/command-error'
+import { usageError } from '@actorlog/cli/command-parts'
 import type { RunningEngine } from '@actorlog/cli/container-stand-in'
-import { runCommand, stdinClosed } from '@actorlog/cli/exec/run-command'
+import { runCommand, stdinClosed } from '@actorlog/cli/exec'
 import type { Io } from '@actorlog/cli/io'
-import type { StartOptions } from '@actorlog/cli/start/start-options'
-import {
-  chosenKafkaVersion,
-  chosenTiming,
-  variableSource,
-} from '@actorlog/cluster-api/cluster/choices'
-import { serveFacts } from '@actorlog/http-api/control/control-server'
-import type { RunnerLines } from '@actorlog/test-traces/spans/runner-lines'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import type { StartOptions } from '@actorlog/cli/start'
+import { chosenKafkaVersion, chosenTiming, variableSource } from '@actorlog/cluster-api/start'
+import { serveFacts } from '@actorlog/http-api'
+import type { RunnerLines } from '@actorlog/test-traces/spans'
+import { jsonLine } from '@actorlog/user-io/text'
 
 type Flags = Readonly<Record<string, unknown>>
 

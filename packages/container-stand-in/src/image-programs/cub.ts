@@ -1,10 +1,8 @@
 // Confluent's `cub kafka-ready`, with which health checks and set-up containers wait for brokers.
 import { setTimeout } from 'node:timers/promises'
 import { parseArgs } from 'node:util'
-import { usageError } from '@actorlog/cli/command-error'
-import { globalsOf } from '@actorlog/cli/globals'
+import { globalsOf, usageError, withClient } from '@actorlog/cli/command-parts'
 import type { Io } from '@actorlog/cli/io'
-import { withClient } from '@actorlog/cli/session'
 import { messageOf } from '../kafka-scripts/script.ts'
 
 const LOOK_MS = 200

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { runAttended } from '@actorlog/cli/testing/command-in-process'
+import { runAttended } from '@actorlog/cli/testing'
 import t from 'tap'
 
 for (const [line, failure] of [

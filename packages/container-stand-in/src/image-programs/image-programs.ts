@@ -1,5 +1,5 @@
 // `actorlog __image NAME …`: the programs behind the scripts in actorlog's image. Users do not call them.
-import { usageError } from '@actorlog/cli/command-error'
+import { usageError } from '@actorlog/cli/command-parts'
 import type { RunCommand } from '@actorlog/cli/container-stand-in'
 import type { Io } from '@actorlog/cli/io'
 import { addToReport, requestNotes, withKeepAdvice } from './report-files.ts'

@@ -2,15 +2,13 @@
 
 import { existsSync } from 'node:fs'
 import { createServer } from 'node:net'
+import type { Globals } from '@actorlog/cli/command-parts'
+import { warner } from '@actorlog/cli/command-parts'
 import type { OptionsOf } from '@actorlog/cli/container-stand-in'
-import type { Globals } from '@actorlog/cli/globals'
 import type { Io } from '@actorlog/cli/io'
-import { warner } from '@actorlog/cli/output/warning'
-import type { SettingFlags } from '@actorlog/cli/start/gathered-settings'
-import type { Ready } from '@actorlog/cli/start/messages'
-import type { StartOptions } from '@actorlog/cli/start/start-options'
+import type { Ready, SettingFlags, StartOptions } from '@actorlog/cli/start'
 import { portsFrom } from '@actorlog/listeners/addresses'
-import { RECORDS_VARIABLE } from '@actorlog/test-traces/trace/kept-records'
+import { RECORDS_VARIABLE } from '@actorlog/test-traces/trace'
 import { homesIn } from '@actorlog/user-io/state-folder'
 import {
   brokerReadyLines,

@@ -11,9 +11,9 @@ import {
 } from 'node:fs'
 import { dirname } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
-import { commandTable } from '@actorlog/cli/command-table'
+import { warnAlways } from '@actorlog/cli/command-parts'
+import { commandTable } from '@actorlog/cli/help'
 import type { Io } from '@actorlog/cli/io'
-import { warnAlways } from '@actorlog/cli/output/warning'
 import { imageScripts, OPEN_FOLDERS, SCRIPT_FOLDERS } from '../image/index.ts'
 import { writeScripts } from '../kafka-scripts/script-files.ts'
 

@@ -2,8 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { parseProperties } from '@actorlog/config'
-import { withoutHashComments } from '@actorlog/user-io/input/comments'
-import { faultIn, readTextFile } from '@actorlog/user-io/input/text-file'
+import { faultIn, readTextFile, withoutHashComments } from '@actorlog/user-io/input'
 import { kafkaDataFolders } from '../image/index.ts'
 
 /** A folder in which Kafka would keep its data. */

@@ -2,7 +2,7 @@
 
 import { existsSync } from 'node:fs'
 import { delimiter } from 'node:path'
-import { usageError } from '@actorlog/cli/command-error'
+import { usageError } from '@actorlog/cli/command-parts'
 import type { RunCommand } from '@actorlog/cli/container-stand-in'
 import type { Io } from '@actorlog/cli/io'
 import {

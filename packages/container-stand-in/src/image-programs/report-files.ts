@@ -3,9 +3,9 @@ import { appendFileSync, existsSync, mkdirSync, readFileSync, utimesSync } from 
 import { connect } from 'node:net'
 import { join } from 'node:path'
 import { text } from 'node:stream/consumers'
+import { warnAlways } from '@actorlog/cli/command-parts'
 import { NOTES_SOCKET } from '@actorlog/cli/container-stand-in'
 import type { Io } from '@actorlog/cli/io'
-import { warnAlways } from '@actorlog/cli/output/warning'
 import { keepAdvice, REPLACED_VARIABLE, REPORT_FILES, REPORT_VARIABLE } from '../image/index.ts'
 
 const FILE_LENGTH_MAX = 100_000

@@ -1,7 +1,7 @@
 // `kafka-storage` in actorlog's image. The start formats the data directory, so `format` only leaves its wishes.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { usageError } from '@actorlog/cli/command-error'
+import { usageError } from '@actorlog/cli/command-parts'
 import type { Io } from '@actorlog/cli/io'
 import { makeRunFolder, runFolder } from '@actorlog/user-io/state-folder'
 import { randomClusterId, type StorageFormat, storageFormatOf } from '../image/index.ts'

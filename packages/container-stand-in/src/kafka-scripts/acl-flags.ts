@@ -1,8 +1,8 @@
 // The resources and the entries that the flags of `kafka-acls` name.
 
 import { OPERATIONS_OF, Operation, ResourceType } from '@actorlog/access'
-import { CommandError, usageError } from '@actorlog/cli/command-error'
-import { codeOf } from '@actorlog/cli/commands/acl-check'
+import { CommandError, usageError } from '@actorlog/cli/command-parts'
+import { codeOf } from '@actorlog/cli/script-parts'
 import type { Acl, AclFilter, AclOperation, AclResourceType } from '@actorlog/client'
 import type { Flags } from './flags.ts'
 

@@ -1,8 +1,8 @@
 // `kafka-acls`: --add, --remove and --list.
 
 import { createInterface } from 'node:readline'
-import { CommandError } from '@actorlog/cli/command-error'
-import { storedAclWarnings } from '@actorlog/cli/commands/acl-warnings'
+import { CommandError } from '@actorlog/cli/command-parts'
+import { storedAclWarnings } from '@actorlog/cli/script-parts'
 import type { Acl, Admin } from '@actorlog/client'
 import {
   type Change,

@@ -3,8 +3,7 @@
 
 import { ActorlogError, type Client } from '@actorlog/client'
 import { errorCodes } from '@actorlog/protocol'
-import { describeClusterApi } from '@actorlog/protocol/client/60-describe-cluster'
-import { unregisterControllerApi } from '@actorlog/protocol/client/94-unregister-controller'
+import { describeClusterApi, unregisterControllerApi } from '@actorlog/protocol/client'
 import { printApiVersions } from './api-versions.ts'
 import {
   type Call,

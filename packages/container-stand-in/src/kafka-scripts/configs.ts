@@ -1,13 +1,11 @@
 // `kafka-configs`: --describe and --alter, for the settings of topics, brokers and groups, and for the quotas and SCRAM
 // credentials of users and clients.
 
-import { usageError } from '@actorlog/cli/command-error'
-import { readJavaProperties } from '@actorlog/cli/connection/properties-file'
-import { wholeNumber } from '@actorlog/cli/globals'
+import { readJavaProperties, usageError, wholeNumber } from '@actorlog/cli/command-parts'
 import type { Admin, Client, ConfigChange, QuotaEntity, ScramMechanism } from '@actorlog/client'
-import { javaDouble } from '@actorlog/operations/records/deserializers'
-import { listConfigResourcesApi } from '@actorlog/protocol/client/74-list-config-resources'
-import { warnOfLiteral } from '@actorlog/user-io/input/literal-value'
+import { javaDouble } from '@actorlog/operations/records'
+import { listConfigResourcesApi } from '@actorlog/protocol/client'
+import { warnOfLiteral } from '@actorlog/user-io/input'
 import { type Flags, pairOf } from './flags.ts'
 import { type Call, connected, expectNoError, inHashOrder, print, type Script } from './script.ts'
 

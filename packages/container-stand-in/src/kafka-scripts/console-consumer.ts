@@ -1,16 +1,14 @@
 // `kafka-console-consumer`: prints records until --max-messages, --timeout-ms or a signal.
 
-import { usageError } from '@actorlog/cli/command-error'
-import { Properties } from '@actorlog/cli/connection/properties'
-import type { Cutoff } from '@actorlog/cli/cutoff'
-import { BatchedOutput, type Line } from '@actorlog/cli/output/batched-output'
-import { ageMs } from '@actorlog/cli/partitions/seek-goal'
+import type { Cutoff } from '@actorlog/cli/command-parts'
+import { BatchedOutput, type Line, Properties, usageError } from '@actorlog/cli/command-parts'
+import { ageMs } from '@actorlog/cli/script-parts'
 import { ActorlogError, type Client, type ConsumerOptions } from '@actorlog/client'
 import { startTimer } from '@actorlog/io-node'
-import { FlushedBatches, type Take } from '@actorlog/operations/records/flushed-batches'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
+import { FlushedBatches, type Take } from '@actorlog/operations/records'
 import { errorCodes } from '@actorlog/protocol'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
+import { metadataApi } from '@actorlog/protocol/client'
 import type { Flags } from './flags.ts'
 import { messageFormatter } from './message-formatter.ts'
 import {

@@ -1,11 +1,9 @@
 // `kafka-console-producer`: sends each line of stdin as a record.
 
-import { usageError } from '@actorlog/cli/command-error'
-import { Properties } from '@actorlog/cli/connection/properties'
-import { splitLines } from '@actorlog/cli/input/split'
-import { outcomesOf } from '@actorlog/cli/records/send-records'
+import { Properties, splitLines, usageError } from '@actorlog/cli/command-parts'
+import { outcomesOf } from '@actorlog/cli/script-parts'
 import type { Producer } from '@actorlog/client'
-import type { RecordToSend } from '@actorlog/operations/records/record-line'
+import type { RecordToSend } from '@actorlog/operations/records'
 import {
   type Call,
   connected,

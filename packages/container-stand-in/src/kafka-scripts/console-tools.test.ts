@@ -2,11 +2,9 @@
 
 import { Readable } from 'node:stream'
 import { eventually } from '@actorlog/assert/eventually'
-import { runAttended } from '@actorlog/cli/testing/command-in-process'
-import { CommandHome } from '@actorlog/cli/testing/command-line'
-import { startHeld } from '@actorlog/cli/testing/held-writes'
+import { CommandHome, runAttended, startHeld } from '@actorlog/cli/testing'
 import { Client } from '@actorlog/client'
-import { Cluster } from '@actorlog/cluster-api/cluster/cluster'
+import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 
 const RECORDS = 2_000

@@ -2,10 +2,9 @@
 // cluster refuses or does not respond.
 
 import { compileRe2 } from '@actorlog/bytes'
-import { usageError } from '@actorlog/cli/command-error'
-import { refuse } from '@actorlog/cli/partial-answer'
+import { refuse, usageError } from '@actorlog/cli/command-parts'
 import { ActorlogError, type Admin, type GroupListing } from '@actorlog/client'
-import { deleteGroup } from '@actorlog/operations/topics/deletions'
+import { deleteGroup } from '@actorlog/operations/topics'
 import { deleteOffsets, GOAL_SWITCHES, GOAL_VALUES, resetOffsets } from './group-offsets.ts'
 import {
   assignmentsTable,

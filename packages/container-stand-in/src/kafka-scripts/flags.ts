@@ -1,8 +1,7 @@
 // Reads a command line as Kafka's tools do: one dash or two, and a value after `=` or a space.
 
-import { usageError } from '@actorlog/cli/command-error'
-import { wholeNumber } from '@actorlog/cli/globals'
-import type { Warn } from '@actorlog/user-io/warn'
+import { usageError, wholeNumber } from '@actorlog/cli/command-parts'
+import type { Warn } from '@actorlog/user-io'
 
 /** The flags of a script, by their names without dashes. */
 export interface FlagNames {

@@ -1,7 +1,7 @@
 // `kafka-get-offsets`: one offset of each partition that is chosen.
 
-import { CommandError, usageError } from '@actorlog/cli/command-error'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
+import { CommandError, usageError } from '@actorlog/cli/command-parts'
+import { partitionName } from '@actorlog/operations'
 import type { Flags } from './flags.ts'
 import { type Call, connected, print, type Script, topicPattern } from './script.ts'
 

@@ -1,11 +1,9 @@
 // `kafka-consumer-groups --reset-offsets` and `--delete-offsets`.
 
-import { usageError } from '@actorlog/cli/command-error'
-import { chosenBy } from '@actorlog/cli/commands/group-seek'
-import { readOffsetsFile } from '@actorlog/cli/partitions/offsets-file'
-import { goalOf } from '@actorlog/cli/partitions/seek-goal'
+import { usageError } from '@actorlog/cli/command-parts'
+import { chosenBy, goalOf, readOffsetsFile } from '@actorlog/cli/script-parts'
 import { ActorlogError, type Admin, type TopicPartition } from '@actorlog/client'
-import { type Goal, seekGroup } from '@actorlog/operations/groups/seek'
+import { type Goal, seekGroup } from '@actorlog/operations/groups'
 import { type Column, GROUP, type Row, TOPIC, table } from './group-tables.ts'
 import { API_TIMEOUT_MS, type Call, isBeforeRelease, print } from './script.ts'
 

@@ -1,7 +1,7 @@
 // The tables of `kafka-consumer-groups`, with the widths that Kafka's tool gives their columns.
 
 import type { Admin, GroupDescription, TopicPartition } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
+import { partitionName } from '@actorlog/operations'
 
 export type Row = readonly (string | number | bigint | undefined)[]
 /** A heading, and its width; with `+`, the column grows with its cells. */

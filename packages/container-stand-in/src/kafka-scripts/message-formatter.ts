@@ -1,9 +1,8 @@
 // How `kafka-console-consumer` prints a record: Kafka's default formatter, and the deserializers of its client library.
 
-import { CommandError, usageError } from '@actorlog/cli/command-error'
-import type { Line } from '@actorlog/cli/output/batched-output'
-import { DESERIALIZERS } from '@actorlog/operations/records/deserializers'
-import { exactTimestamp, type RawConsumedRecord } from '@actorlog/operations/records/record-line'
+import type { Line } from '@actorlog/cli/command-parts'
+import { CommandError, usageError } from '@actorlog/cli/command-parts'
+import { DESERIALIZERS, exactTimestamp, type RawConsumedRecord } from '@actorlog/operations/records'
 import { type Call, formatProperties } from './script.ts'
 
 type Part = string | Uint8Array | null

@@ -1,12 +1,9 @@
 // `kafka-metadata-quorum describe`: --status and --replication.
 
 import { ZERO_UUID } from '@actorlog/bytes'
-import { CommandError } from '@actorlog/cli/command-error'
+import { CommandError } from '@actorlog/cli/command-parts'
 import type { Client } from '@actorlog/client'
-import {
-  type DescribeQuorumResponse,
-  describeQuorumApi,
-} from '@actorlog/protocol/client/55-describe-quorum'
+import { type DescribeQuorumResponse, describeQuorumApi } from '@actorlog/protocol/client'
 import { connected, expectNoError, isBeforeRelease, print, type Script } from './script.ts'
 
 type Partition = DescribeQuorumResponse['topics'][number]['partitions'][number]

@@ -1,9 +1,7 @@
 // `actorlog kafka-topics …` and the like: runs one of Kafka's scripts, and ends with the exit code that it would have.
 
-import { usageError } from '@actorlog/cli/command-error'
+import { errorText, usageError, warner } from '@actorlog/cli/command-parts'
 import { ClosedOutputError, type Io, stylesFor } from '@actorlog/cli/io'
-import { errorText } from '@actorlog/cli/output/error-report'
-import { warner } from '@actorlog/cli/output/warning'
 import { version } from '@actorlog/user-io/version'
 import { type FlagNames, Flags } from './flags.ts'
 import { type Call, isBeforeRelease, messageOf, print } from './script.ts'

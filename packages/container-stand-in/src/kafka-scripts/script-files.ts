@@ -4,8 +4,8 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import type { Io } from '@actorlog/cli/io'
-import { ownProgram } from '@actorlog/cluster-api/cluster-program'
-import type { Warn } from '@actorlog/user-io/warn'
+import { ownProgram } from '@actorlog/cluster-api/start'
+import type { Warn } from '@actorlog/user-io'
 import { scriptTable } from './script-table.ts'
 
 const program = ownProgram()

@@ -1,18 +1,22 @@
 // What Kafka's scripts have in common: how they connect, and how they print.
 
 import { lookup } from 'node:dns/promises'
-import { CommandError, usageError } from '@actorlog/cli/command-error'
-import { readClientProperties, readJavaProperties } from '@actorlog/cli/connection/properties-file'
-import type { Cutoff } from '@actorlog/cli/cutoff'
-import { globalsOf } from '@actorlog/cli/globals'
+import type { Cutoff } from '@actorlog/cli/command-parts'
+import {
+  CommandError,
+  globalsOf,
+  readClientProperties,
+  readJavaProperties,
+  usageError,
+  withClient,
+} from '@actorlog/cli/command-parts'
 import type { Io } from '@actorlog/cli/io'
-import { withClient } from '@actorlog/cli/session'
 import { ActorlogError, type Client } from '@actorlog/client'
 import { closestName, DEFAULT_KAFKA_VERSION } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
-import { withHostPaths } from '@actorlog/user-io/input/host-path'
-import { printableLines } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { withHostPaths } from '@actorlog/user-io/input'
+import { printableLines } from '@actorlog/user-io/text'
 import type { ScriptCall } from '../index.ts'
 import type { FlagNames, Flags } from './flags.ts'
 

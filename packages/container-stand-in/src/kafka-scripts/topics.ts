@@ -1,6 +1,6 @@
 // `kafka-topics`: --create, --list, --describe, --alter and --delete.
 
-import { CommandError, usageError } from '@actorlog/cli/command-error'
+import { CommandError, usageError } from '@actorlog/cli/command-parts'
 import {
   ActorlogError,
   type Client,
@@ -8,12 +8,12 @@ import {
   type PartitionReassignment,
   type TopicDescription,
 } from '@actorlog/client'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { alterTopic } from '@actorlog/operations/topics/alter-topic'
+import { partitionName } from '@actorlog/operations'
+import { alterTopic } from '@actorlog/operations/topics'
 import {
   type DescribeTopicPartitionsResponse,
   describeTopicPartitionsApi,
-} from '@actorlog/protocol/client/75-describe-topic-partitions'
+} from '@actorlog/protocol/client'
 import type { Flags } from './flags.ts'
 import {
   type Call,

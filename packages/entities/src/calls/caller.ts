@@ -11,31 +11,34 @@ import {
   storableLimit,
   type Thread,
 } from '@actorlog/runtime/actors'
-import { plainTopic } from '@actorlog/stateful-engine/cluster/plain-bytes'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
 import {
   allowingBreakpoints,
   clientOf,
+  discard,
   doorsOfThread,
+  plainTopic,
   randomId,
   telemetryOf,
-} from '@actorlog/stateful-engine/cluster/thread-client'
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import { discard } from '@actorlog/stateful-engine/cluster/transactions'
-import { receiveReplies } from '@actorlog/stateful-engine/engine/commit/local-replies'
-import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { OPEN_CALL_BYTES_MAX, OPEN_CALLS_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { callStart } from '@actorlog/stateful-engine/messages/operations'
-import { decodeOutcome, isFailure } from '@actorlog/stateful-engine/messages/outcomes'
-import type { Sender, Target } from '@actorlog/stateful-engine/messages/ref'
-import { envelopeOf } from '@actorlog/stateful-engine/messages/tells'
+} from '@actorlog/stateful-engine/cluster'
+import { receiveReplies } from '@actorlog/stateful-engine/engine'
+import type { Sender, Target } from '@actorlog/stateful-engine/messages'
 import {
+  callStart,
+  decodeOutcome,
+  envelopeOf,
+  type Invocation,
+  isFailure,
   type Kind,
+  labelOf,
   namesOf,
+  OPEN_CALL_BYTES_MAX,
+  OPEN_CALLS_MAX,
   partitionOf,
   prepareForCalls,
   prepareKind,
-} from '@actorlog/stateful-engine/messages/topics'
-import { Blockers, NOTICE_PREFIX } from '../store/blockers.ts'
+} from '@actorlog/stateful-engine/messages'
+import { Blockers, NOTICE_PREFIX } from './blockers.ts'
 import { type QueuedAsk, QueuedAsks } from './queued-asks.ts'
 
 /** A call that is encoded, so that its arguments can no longer change. */

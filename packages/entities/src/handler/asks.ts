@@ -3,29 +3,29 @@
 
 import { hashOf, utf8Of } from '@actorlog/io-node/byte-strings'
 import { invalid, isRefusal } from '@actorlog/runtime/actors'
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import type { Destinations } from '@actorlog/stateful-engine/handlers/destinations'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import type { Destinations } from '@actorlog/stateful-engine/handlers'
+import type { Kind, Lineage, Target } from '@actorlog/stateful-engine/messages'
 import {
   type AskLog,
+  AskNumbers,
+  askLogIn,
   askName,
+  CHAIN_MAX,
+  callStart,
+  checkArguments,
+  decodeOutcome,
+  differentAskError,
+  type Invocation,
+  isFailure,
+  isNumberRefusal,
+  labelOf,
   type SentAsk,
   SentAsks,
-} from '@actorlog/stateful-engine/messages/ask-log'
-import {
-  AskNumbers,
-  differentAskError,
-  isNumberRefusal,
-} from '@actorlog/stateful-engine/messages/ask-numbers'
-import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { CHAIN_MAX, VALUE_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import type { Lineage } from '@actorlog/stateful-engine/messages/lineage'
-import { callStart } from '@actorlog/stateful-engine/messages/operations'
-import { askLogIn, decodeOutcome, isFailure } from '@actorlog/stateful-engine/messages/outcomes'
-import type { Target } from '@actorlog/stateful-engine/messages/ref'
-import { checkArguments } from '@actorlog/stateful-engine/messages/tells'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue, encodeValue, fingerprintOf } from '@actorlog/stateful-engine/state/values'
+  VALUE_BYTES_MAX,
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue, fingerprintOf } from '@actorlog/stateful-engine/state'
 import { Caller, type Request } from '../calls/caller.ts'
 import type { Lineages } from '../mailbox/lineages.ts'
 import { askLogOf, type Mail } from '../mailbox/mail.ts'

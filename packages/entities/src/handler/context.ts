@@ -16,17 +16,15 @@ import {
   type EntityTimers,
   TimerContext,
   type TimerSchedule,
-} from '@actorlog/stateful-engine/handlers/timers'
+} from '@actorlog/stateful-engine/handlers'
 import {
   type EntityDefinition,
   type EntityRef,
   refOf,
-} from '@actorlog/stateful-engine/messages/ref'
-import {
   type ToldWorkflow,
   toldWorkflowOf,
   type WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
+} from '@actorlog/stateful-engine/messages'
 import type { HandlerCall } from './handler-call.ts'
 
 /** `this` in the handlers of an entity. All that it does, except for asks, takes effect with the handler's commit. */

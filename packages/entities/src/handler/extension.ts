@@ -1,6 +1,6 @@
 // What a kind with work outside its mailboxes adds to each of its partitions. Workflows are such a kind.
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Acceptance } from '@actorlog/stateful-engine/messages/envelopes'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import type { Acceptance } from '@actorlog/stateful-engine/messages'
 import type { Hold } from '../store/records.ts'
 import type { AskHost } from './asks.ts'
 

@@ -8,23 +8,29 @@ import {
   type RawRecord as RawOutput,
 } from '@actorlog/client'
 import { ActorError, checkNoHiddenData, type HeldMessages, invalid } from '@actorlog/runtime/actors'
-import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import { Outputs } from '@actorlog/stateful-engine/handlers/outputs'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import { randomId } from '@actorlog/stateful-engine/cluster'
 import {
   earliestAfter,
+  Outputs,
   type TimerHost,
   type TimerRequest,
   type TimerSchedule,
-} from '@actorlog/stateful-engine/handlers/timers'
-import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { checkSize, EFFECT_BYTES_MAX, EFFECTS_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { type Lineage, lostIn } from '@actorlog/stateful-engine/messages/lineage'
-import { asMistake } from '@actorlog/stateful-engine/messages/mistakes'
-import type { Sender, Target } from '@actorlog/stateful-engine/messages/ref'
-import { envelopeOf } from '@actorlog/stateful-engine/messages/tells'
-import { TOKEN_LENGTH } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/handlers'
+import type { Sender, Target } from '@actorlog/stateful-engine/messages'
+import {
+  asMistake,
+  checkSize,
+  EFFECT_BYTES_MAX,
+  EFFECTS_MAX,
+  envelopeOf,
+  type Invocation,
+  type Lineage,
+  labelOf,
+  lostIn,
+  TOKEN_LENGTH,
+} from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
 import type { Handler } from '../settings.ts'

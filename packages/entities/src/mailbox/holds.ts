@@ -1,7 +1,7 @@
 // The entities of one partition that wait for other code. All their messages are spilled, so they take neither room
 // nor concurrency from the others.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import type { Store } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import { HELD, HOLD_END, type Hold, holdKey } from '../store/records.ts'
 import { Schedule } from '../store/schedule.ts'
 import type { Mail } from './mail.ts'

@@ -1,16 +1,14 @@
 // Keeps account of the messages of one partition that follow from the tell of a processor, for the later processors
 // that wait for them (`messages/lineage-progress.ts`).
-import type { Invocation } from '@actorlog/stateful-engine/messages/envelopes'
+import type { Invocation } from '@actorlog/stateful-engine/messages'
 import {
   type Lineage,
+  type LineageProgress,
   lineageIn,
   lostIn,
   passedThrough,
-} from '@actorlog/stateful-engine/messages/lineage'
-import {
-  type LineageProgress,
   withCommit,
-} from '@actorlog/stateful-engine/messages/lineage-progress'
+} from '@actorlog/stateful-engine/messages'
 import type { EntityProgress } from '../store/records.ts'
 import type { Mail } from './mail.ts'
 import type { Mailboxes } from './mailboxes.ts'

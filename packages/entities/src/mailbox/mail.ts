@@ -1,9 +1,8 @@
 // A message between the inbox and its end, and its stored form. Pure.
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import type { AskLog } from '@actorlog/stateful-engine/messages/ask-log'
-import type { MadeAsk } from '@actorlog/stateful-engine/messages/ask-numbers'
-import { invocationIn } from '@actorlog/stateful-engine/messages/envelopes'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import type { AskLog, MadeAsk } from '@actorlog/stateful-engine/messages'
+import { invocationIn } from '@actorlog/stateful-engine/messages'
+import type { Store } from '@actorlog/stateful-engine/program'
 import { decodeParked, encodeParked, type Failing, numberedKey, PARKED } from '../store/records.ts'
 
 /** A message for an entity, or a timer that is due. */

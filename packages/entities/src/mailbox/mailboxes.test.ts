@@ -1,7 +1,7 @@
 // Mailboxes with little room, across changes of owner, against a list for each entity.
 import { deepStrictEqual, ok } from 'node:assert/strict'
 import { hashOf } from '@actorlog/io-node/byte-strings'
-import { PartitionStore } from '@actorlog/stateful-engine/engine/store/partition-store'
+import { PartitionStore } from '@actorlog/stateful-engine/engine'
 import t from 'tap'
 import { type Mailbox, Mailboxes } from './mailboxes.ts'
 import { SpilledMail } from './spilled-mail.ts'

@@ -8,9 +8,10 @@
 // may have the last one.
 //
 //   active ──suspend──▶ suspended ──resume──▶ queued ──a share is free, or a handler asks──▶ active
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import type { EntityPlace } from '@actorlog/stateful-engine/messages/envelopes'
-import { WAITING_BYTES_MAX, WAITING_MAX } from '@actorlog/stateful-engine/messages/limits'
+
+import type { EntityPlace } from '@actorlog/stateful-engine/messages'
+import { WAITING_BYTES_MAX, WAITING_MAX } from '@actorlog/stateful-engine/messages'
+import type { Store } from '@actorlog/stateful-engine/program'
 import { numberedKey, numberIn, PARKED } from '../store/records.ts'
 import { decodeMail, encodeMail, type Mail } from './mail.ts'
 import { Queue } from './queue.ts'

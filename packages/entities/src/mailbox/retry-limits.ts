@@ -2,9 +2,9 @@
 //
 // The time counts from the first failure, and is that of the attempts and of the pauses between them. What passes
 // beyond a pause is left out, so a downtime of the application uses none of it.
-import type { Retry } from '@actorlog/stateful-engine/handlers/retry'
-import { pauseMsOf } from '@actorlog/stateful-engine/handlers/retry-pauses'
-import { isMistake } from '@actorlog/stateful-engine/messages/mistakes'
+import type { Retry } from '@actorlog/stateful-engine/handlers'
+import { pauseMsOf } from '@actorlog/stateful-engine/handlers'
+import { isMistake } from '@actorlog/stateful-engine/messages'
 import type { Failing } from '../store/records.ts'
 import type { Mail } from './mail.ts'
 

@@ -1,8 +1,8 @@
 // How much the partitions of one thread may spill while their stores are in memory.
 import { getHeapStatistics } from 'node:v8'
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
-import { stateDirOf } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { stateDirOf } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { SpilledMail } from './spilled-mail.ts'
 
 const HEAP_SHARE = 1 / 4

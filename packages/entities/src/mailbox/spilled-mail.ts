@@ -1,6 +1,6 @@
 // The messages of one partition for which its mailboxes have no room. They are only in the store, in the order of
 // their entity, and come back one at a time.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
+import type { Store } from '@actorlog/stateful-engine/program'
 import {
   type EntityProgress,
   numberedKey,

@@ -2,27 +2,25 @@
 
 import { latin1, textIn } from '@actorlog/io-node/byte-strings'
 import { ActorError, invalid } from '@actorlog/runtime/actors'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { traceIn } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import { traceIn } from '@actorlog/stateful-engine/cluster'
+import { holdReasonOf } from '@actorlog/stateful-engine/handlers'
 import {
   type Command,
+  checkName,
+  checkSize,
   DELETION,
   type Deadlock,
   decodeEnvelope,
+  errorOutcome,
+  ID_BYTES_MAX,
   type Invocation,
   labelOf,
-} from '@actorlog/stateful-engine/messages/envelopes'
-import {
-  checkName,
-  checkSize,
-  ID_BYTES_MAX,
   MAILBOX_MAX,
-} from '@actorlog/stateful-engine/messages/limits'
-import { errorOutcome } from '@actorlog/stateful-engine/messages/outcomes'
-import { partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+  partitionOf,
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Lineages } from '../mailbox/lineages.ts'
 import { type Mail, requestOf } from '../mailbox/mail.ts'

@@ -10,13 +10,15 @@ import {
   isThenable,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import { isRetried } from '@actorlog/stateful-engine/handlers/retry'
-import { numberRefusal } from '@actorlog/stateful-engine/messages/ask-numbers'
-import { DELETION } from '@actorlog/stateful-engine/messages/envelopes'
-import { asMistake } from '@actorlog/stateful-engine/messages/mistakes'
-import { errorOutcome, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
+import { holdReasonOf, isRetried } from '@actorlog/stateful-engine/handlers'
+import {
+  asMistake,
+  DELETION,
+  errorOutcome,
+  namesOf,
+  numberRefusal,
+  summaryWithCauses,
+} from '@actorlog/stateful-engine/messages'
 import { HandlerContext } from '../handler/context.ts'
 import { type Attempt, HandlerCall, type HandlerHost } from '../handler/handler-call.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'

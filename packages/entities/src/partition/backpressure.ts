@@ -2,10 +2,10 @@
 // its handlers wait for may lie in that very inbox, behind the backlog: their own asks, or those of the entities that
 // they ask. Then it reads on, and spills what it has no room for.
 
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { CLOCK_LOOK_MS } from '@actorlog/stateful-engine/handlers/timers'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
+import { warn } from '@actorlog/stateful-engine/cluster'
+import { CLOCK_LOOK_MS } from '@actorlog/stateful-engine/handlers'
+import type { Kind } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { OpenAskCounts } from '../handler/asks.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
 import type { SpillBudget } from '../mailbox/spill-budget.ts'

@@ -2,15 +2,14 @@
 
 import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { labelOf, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
+import { encodeValue } from '@actorlog/stateful-engine/state'
+import { type Blocker, commandFor, NOTICE_PREFIX, sentenceOf } from '../calls/blockers.ts'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { SpilledMail } from '../mailbox/spilled-mail.ts'
-import { type Blocker, commandFor, NOTICE_PREFIX, sentenceOf } from '../store/blockers.ts'
 import type { Hold } from '../store/records.ts'
 
 /** What the reports use. */

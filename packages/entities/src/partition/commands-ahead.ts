@@ -1,8 +1,8 @@
 // A person's skips and retries, which are records of the inbox. One may lie behind a backlog, or be unread when a new
 // owner begins. So before a blocked message is attempted again, the rest of the inbox is searched for them.
 import { ActorlogError } from '@actorlog/client'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
-import type { Command } from '@actorlog/stateful-engine/messages/envelopes'
+import type { Command } from '@actorlog/stateful-engine/messages'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import { type FoundCommand, readCommands } from '../store/inbox-commands.ts'
 

@@ -1,7 +1,7 @@
 // Processes that a message ends, one after the other, with what their commits leave to the next.
 
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { PartitionStore } from '@actorlog/stateful-engine/engine/store/partition-store'
+import { PartitionStore } from '@actorlog/stateful-engine/engine'
+import type { Task } from '@actorlog/stateful-engine/program'
 import t from 'tap'
 import { Mailboxes } from '../mailbox/mailboxes.ts'
 import { SpilledMail } from '../mailbox/spilled-mail.ts'

@@ -6,9 +6,9 @@
 //   after 2, each handler is noted in a commit before it runs; those that were running at a crash are suspects
 //   suspects run one at a time, and one that was running at 3 crashes fails
 import { ActorError, type Thread } from '@actorlog/runtime/actors'
-import { isKilledByTest, systemIdOf } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
+import { isKilledByTest, systemIdOf } from '@actorlog/stateful-engine/cluster'
+import { labelOf } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { Guarded, GuardedQueue } from '../handler/extension.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Crashes } from '../store/records.ts'

@@ -5,15 +5,15 @@
 
 import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError } from '@actorlog/runtime/actors'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
 import {
   type Deadlock,
   type EntityPlace,
   labelOf,
+  namesOf,
   type Probe,
-} from '@actorlog/stateful-engine/messages/envelopes'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
 
 /** Keeps a probe within the size of a record. A longer circle ends by the timeouts of its asks. */

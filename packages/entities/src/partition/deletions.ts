@@ -1,7 +1,7 @@
 // A deletion from outside an entity. It is a message, so it keeps its place behind the earlier ones. But none of those
 // may block it: while it waits, they are given up instead of being held or retried.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import type { Store } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { EntityContext } from '../handler/context.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Handler } from '../settings.ts'

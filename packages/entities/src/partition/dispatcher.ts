@@ -1,10 +1,14 @@
 // Finds out what the first message of a ready mailbox calls for. Mostly that is an attempt; but it may be a timer that
 // has to wait or was cancelled, a call whose outcome is known, or one that needs other code.
 import { invalid } from '@actorlog/runtime/actors'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { DELETION, type Invocation } from '@actorlog/stateful-engine/messages/envelopes'
-import { decodeOutcome, isFailure } from '@actorlog/stateful-engine/messages/outcomes'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
+import { holdError } from '@actorlog/stateful-engine/handlers'
+import {
+  DELETION,
+  decodeOutcome,
+  type Invocation,
+  isFailure,
+} from '@actorlog/stateful-engine/messages'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 import type { Attempt } from '../handler/handler-call.ts'
 import { hasAsked, type Mail, requestOf } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'

@@ -4,12 +4,11 @@
 //                                                 ▲            │             │
 //                                                 └──────── failures ◀───────┘──▶ dead letter
 
-import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { BlockedKey, Logic, Task } from '@actorlog/stateful-engine/engine/program/program'
-import { Destinations } from '@actorlog/stateful-engine/handlers/destinations'
-import { wakeAt } from '@actorlog/stateful-engine/handlers/timers'
-import { type Command, DELETION } from '@actorlog/stateful-engine/messages/envelopes'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { randomId } from '@actorlog/stateful-engine/cluster'
+import { Destinations, wakeAt } from '@actorlog/stateful-engine/handlers'
+import { type Command, DELETION } from '@actorlog/stateful-engine/messages'
+import type { BlockedKey, Logic, Task } from '@actorlog/stateful-engine/program'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import type { Extension, ExtensionHost } from '../handler/extension.ts'
 import { Holds } from '../mailbox/holds.ts'
 import { Lineages } from '../mailbox/lineages.ts'

@@ -1,18 +1,17 @@
 // What becomes of a first message that no handler has finished: it waits for its next attempt or for other code, is
 // given up, or a person decides about it.
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { holdFingerprintOf, holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import type { Retry } from '@actorlog/stateful-engine/handlers/retry'
-import { RetryPauses } from '@actorlog/stateful-engine/handlers/retry-pauses'
+import type { Retry } from '@actorlog/stateful-engine/handlers'
+import { holdFingerprintOf, holdReasonOf, RetryPauses } from '@actorlog/stateful-engine/handlers'
 import {
   type Command,
+  ID_BYTES_MAX,
   type Invocation,
   labelOf,
-} from '@actorlog/stateful-engine/messages/envelopes'
-import { ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+  summaryOf,
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'

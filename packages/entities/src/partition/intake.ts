@@ -1,6 +1,6 @@
 // Takes the records of the inbox and the timers that are due, in the order of their times. A timer waits until all that
 // was stored before its time is taken, so it overtakes nothing after a downtime or in a backlog.
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
 import type { Idempotency } from '../store/idempotency.ts'
 import type { TakenBatches } from '../store/taken-batches.ts'

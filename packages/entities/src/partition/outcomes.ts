@@ -2,16 +2,18 @@
 
 import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, isRefusal, messageOf } from '@actorlog/runtime/actors'
-import type { Reply, Task } from '@actorlog/stateful-engine/engine/program/program'
+import { deadLetterHeaders, reportDeadLetter } from '@actorlog/stateful-engine/handlers'
 import {
-  deadLetterHeaders,
-  reportDeadLetter,
-} from '@actorlog/stateful-engine/handlers/dead-letters'
-import { type Invocation, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { ID_BYTES_MAX, VALUE_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { errorOutcome, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+  errorOutcome,
+  ID_BYTES_MAX,
+  type Invocation,
+  labelOf,
+  namesOf,
+  summaryOf,
+  VALUE_BYTES_MAX,
+} from '@actorlog/stateful-engine/messages'
+import type { Reply, Task } from '@actorlog/stateful-engine/program'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import { type Mail, passedAskLog } from '../mailbox/mail.ts'
 import { type Idempotency, keyedCallOf } from '../store/idempotency.ts'
 

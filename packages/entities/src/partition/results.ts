@@ -1,13 +1,16 @@
 // Applies the end of an attempt that is not repeated: its state, timers, tells and records, its key, and its reply.
 
 import { messageOf } from '@actorlog/runtime/actors'
-import { checkNotRefused, hasRefusals } from '@actorlog/stateful-engine/engine/commit/refusals'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { sendAfterCommit } from '@actorlog/stateful-engine/handlers/actor-messages'
-import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { checkSize } from '@actorlog/stateful-engine/messages/limits'
-import { resultOutcome } from '@actorlog/stateful-engine/messages/outcomes'
-import { type Kind, namesOf } from '@actorlog/stateful-engine/messages/topics'
+import { checkNotRefused, hasRefusals } from '@actorlog/stateful-engine/engine'
+import { sendAfterCommit } from '@actorlog/stateful-engine/handlers'
+import {
+  checkSize,
+  type Kind,
+  labelOf,
+  namesOf,
+  resultOutcome,
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { type HandlerCall, lostReplyError } from '../handler/handler-call.ts'
 import type { Lineages } from '../mailbox/lineages.ts'
 import { hasAsked, requestOf } from '../mailbox/mail.ts'

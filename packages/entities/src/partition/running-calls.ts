@@ -1,7 +1,7 @@
 // The async attempts of one partition, from their first `await` until their outcome is applied, and when a stop has
 // waited for them. An asker may be in another partition of the same stop, so a partition that has drained
 // still answers.
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { HandlerCall } from '../handler/handler-call.ts'
 import type { Mailboxes } from '../mailbox/mailboxes.ts'
 import { Queue } from '../mailbox/queue.ts'

@@ -1,7 +1,7 @@
 // Which calls count as the same, also between this release and the first one with entities.
 
-import type { Store, Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { decodeOutcome } from '@actorlog/stateful-engine/messages/outcomes'
+import { decodeOutcome } from '@actorlog/stateful-engine/messages'
+import type { Store, Stored } from '@actorlog/stateful-engine/program'
 import t from 'tap'
 import { Idempotency, type KeyedCall, keyedCallOf } from './idempotency.ts'
 

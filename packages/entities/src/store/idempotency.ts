@@ -1,16 +1,19 @@
 // The outcomes of the calls with an idempotency key, in one partition.
 import { ActorError } from '@actorlog/runtime/actors'
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import type { AskLog } from '@actorlog/stateful-engine/messages/ask-log'
-import { differentAskError } from '@actorlog/stateful-engine/messages/ask-numbers'
-import type { Invocation } from '@actorlog/stateful-engine/messages/envelopes'
-import { askLogIn, errorOutcome, isFailure } from '@actorlog/stateful-engine/messages/outcomes'
+import type { AskLog, Invocation } from '@actorlog/stateful-engine/messages'
+import {
+  askLogIn,
+  differentAskError,
+  errorOutcome,
+  isFailure,
+} from '@actorlog/stateful-engine/messages'
+import type { Store } from '@actorlog/stateful-engine/program'
 import {
   type Fingerprint,
   fingerprintOf,
   fingerprintOfCall,
   NO_LEGACY,
-} from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/state'
 import { EXPIRY, idempotencyKeyOf, namesIn } from './records.ts'
 import { Schedule } from './schedule.ts'
 

@@ -1,8 +1,8 @@
 // Searches a partition of an inbox for a person's skips and retries, for its owner and for tools.
 import { type Client, readUpTo } from '@actorlog/client'
 import { latin1, textIn } from '@actorlog/io-node/byte-strings'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { type Command, commandIn } from '@actorlog/stateful-engine/messages/envelopes'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import { type Command, commandIn } from '@actorlog/stateful-engine/messages'
 
 /** A command, its place in the inbox, and its entity. */
 export type FoundCommand = readonly [offset: bigint, id: string, command: Command]

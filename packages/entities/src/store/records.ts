@@ -17,13 +17,10 @@
 // Numbers in keys have 14 hexadecimal digits, so that they sort.
 
 import { textIn, utf8Of } from '@actorlog/io-node/byte-strings'
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import type { HoldReason } from '@actorlog/stateful-engine/handlers/holds'
-import type { AskLog } from '@actorlog/stateful-engine/messages/ask-log'
-import type { MadeAsk } from '@actorlog/stateful-engine/messages/ask-numbers'
-import type { Lineage } from '@actorlog/stateful-engine/messages/lineage'
-import type { LineageProgress } from '@actorlog/stateful-engine/messages/lineage-progress'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import type { HoldReason } from '@actorlog/stateful-engine/handlers'
+import type { AskLog, Lineage, LineageProgress, MadeAsk } from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 
 /** A timer that is due. Only in a parked message. */
 export interface Firing {

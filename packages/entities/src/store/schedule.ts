@@ -1,5 +1,5 @@
 // Keys of the store that become due at a time. Only the earliest time is in memory.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
+import type { Store } from '@actorlog/stateful-engine/program'
 import { numberedKey, numberIn, numbersIn } from './records.ts'
 
 const TIME_MAX = Number.MAX_SAFE_INTEGER

@@ -1,26 +1,23 @@
 // The states of one partition's entities. Each handler gets a copy that is decoded for it, so a throw leaves nothing
 // to undo, and an idle entity is nothing but its entry in the store.
 import { type Contents, invalid, messageOf, type StateGuard } from '@actorlog/runtime/actors'
-import type { Store, Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { holdError, holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { checkSize } from '@actorlog/stateful-engine/messages/limits'
-import { currentShape } from '@actorlog/stateful-engine/state/initial-state'
-import { Outline } from '@actorlog/stateful-engine/state/outline'
+import { holdError, holdReasonOf } from '@actorlog/stateful-engine/handlers'
+import { checkSize, labelOf } from '@actorlog/stateful-engine/messages'
+import type { Store, Stored } from '@actorlog/stateful-engine/program'
 import {
+  type CurrentShape,
+  checkUpgradable,
+  currentShape,
   decodeValue,
   encodeState,
   encodeValue,
   isJsonEncoded,
-} from '@actorlog/stateful-engine/state/values'
-import {
-  type CurrentShape,
-  checkUpgradable,
+  Outline,
   shapeHeaders,
   storedShape,
   upgraded,
   type Versioning,
-} from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/state'
 import { type EntityProgress, stateKey } from './records.ts'
 import { WriteWatch } from './write-watch.ts'
 

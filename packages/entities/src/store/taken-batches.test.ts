@@ -1,6 +1,6 @@
 // Which records of the inbox count as repeats.
 
-import { PartitionStore } from '@actorlog/stateful-engine/engine/store/partition-store'
+import { PartitionStore } from '@actorlog/stateful-engine/engine'
 import t from 'tap'
 import { KEEP_MS, TakenBatches } from './taken-batches.ts'
 

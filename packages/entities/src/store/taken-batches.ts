@@ -3,7 +3,7 @@
 // sequences that it has taken, for longer than any producer retries. Only a record whose very sequence is among them
 // counts as a repeat.
 import type { ProducerBatch } from '@actorlog/client'
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
+import type { Store } from '@actorlog/stateful-engine/program'
 import { PRODUCER } from './records.ts'
 
 /** Sequences without a gap. */

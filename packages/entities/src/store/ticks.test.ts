@@ -1,7 +1,7 @@
 // The ticks of schedules: across the changes of the clocks, after a downtime, and for bad input.
 
-import type { TimerSchedule } from '@actorlog/stateful-engine/handlers/timers'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
+import type { TimerSchedule } from '@actorlog/stateful-engine/handlers'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 import t from 'tap'
 import { decodeTimer, encodeTimer, type StoredTimer } from './records.ts'
 import { firstDelayMs, nextTick, repetitionOf } from './ticks.ts'

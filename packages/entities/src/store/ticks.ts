@@ -1,10 +1,6 @@
 // When a timer that repeats is due: after each interval, or at the times of a cron expression. Pure.
 import { checkKeys, invalid, messageOf } from '@actorlog/runtime/actors'
-import {
-  intervalOf,
-  skippedMs,
-  type TimerSchedule,
-} from '@actorlog/stateful-engine/handlers/timers'
+import { intervalOf, skippedMs, type TimerSchedule } from '@actorlog/stateful-engine/handlers'
 import { Cron } from 'croner'
 import type { CronTimes, StoredTimer } from './records.ts'
 

@@ -1,8 +1,8 @@
 // The timers of one partition. A timer that has fired keeps its entry until its message is done, so it can still be
 // cancelled or replaced while that message waits.
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import { holdError } from '@actorlog/stateful-engine/handlers'
+import type { Store } from '@actorlog/stateful-engine/program'
 import {
   DUE,
   decodeTimer,

@@ -1,7 +1,7 @@
 // Notices that a handler assigns to a state, even the value that it has. With accessors, since a Proxy could not be
 // cloned or sent. Pure.
 import { inspect } from 'node:util'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
+import { isPlainObject } from '@actorlog/stateful-engine/state'
 
 type Field = [object: object, key: string, get: () => unknown]
 

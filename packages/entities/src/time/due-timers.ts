@@ -1,6 +1,6 @@
 // Makes messages of the timers that are due, and ends those timers when their messages are done.
 import type { Clock } from '@actorlog/io-interfaces'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mailbox } from '../mailbox/mailboxes.ts'
 import type { SpilledMail } from '../mailbox/spilled-mail.ts'

@@ -1,6 +1,6 @@
 // The times of records whose leader or sender has a wrong clock.
 import { setImmediate } from 'node:timers/promises'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import t from 'tap'
 import { InboxClock } from './inbox-clock.ts'
 

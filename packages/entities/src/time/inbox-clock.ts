@@ -4,10 +4,9 @@
 // the future, a record that means nothing is written to measure the difference. An inbox whose setting could not be
 // changed has the senders' timestamps; those are kept within the time in which the record is known to have arrived.
 import type { FetchedRecord } from '@actorlog/client'
-import { discard } from '@actorlog/stateful-engine/cluster/transactions'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
-import { encodeCommand } from '@actorlog/stateful-engine/messages/envelopes'
-import { partitionOf } from '@actorlog/stateful-engine/messages/topics'
+import { discard } from '@actorlog/stateful-engine/cluster'
+import { encodeCommand, partitionOf } from '@actorlog/stateful-engine/messages'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 
 /** Clocks that differ by less are taken to agree. */
 const TOLERANCE_MS = 500

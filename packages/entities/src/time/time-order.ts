@@ -1,6 +1,6 @@
 // Keeps each entity's messages and timers in the order of their times. The intake takes them in that order, so only
 // two things arrive behind their place: a timer that a late handler sets, and a message that a late handler sends.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
+import type { Store } from '@actorlog/stateful-engine/program'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import { numberedKey, numbersIn, OVERDUE, overduePrefix } from '../store/records.ts'

@@ -1,6 +1,6 @@
 // Lets an overdue timer wait for the messages of other entities that are catching up too. Otherwise a time limit would
 // expire after every downtime before the entity whose answer it waits for has had its turn.
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
 import { isRepeating, type StoredTimer } from '../store/records.ts'
 

@@ -1,18 +1,21 @@
 // A message from a tool, which has a client but neither a system nor the kind's code.
 import type { CallOptions, Client } from '@actorlog/client'
 import { latin1, recordPartOf } from '@actorlog/io-node/byte-strings'
-import { plainTopic } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
-import { DELETION, type Invocation } from '@actorlog/stateful-engine/messages/envelopes'
-import { checkName, checkSize, ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
+import { plainTopic, randomId } from '@actorlog/stateful-engine/cluster'
 import {
+  checkName,
+  checkSize,
+  DELETION,
   decodeOutcome,
+  ID_BYTES_MAX,
+  type Invocation,
   isFailure,
+  namesOf,
+  partitionOf,
   redactedError,
-} from '@actorlog/stateful-engine/messages/outcomes'
-import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
+} from '@actorlog/stateful-engine/messages'
+import { encodeValue } from '@actorlog/stateful-engine/state'
+import { withinLimits } from '@actorlog/stateful-engine/tools'
 import { partitionCount } from './reading.ts'
 
 /** Without an answer, the message is stored, and is handled once a process gets to it. */

@@ -2,27 +2,29 @@
 
 import type { Client, PartialOptions, TopicPartition } from '@actorlog/client'
 import { latin1, recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { traceIn } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { readChangelog, readProgress } from '@actorlog/stateful-engine/engine/store/read-changelog'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import { traceIn } from '@actorlog/stateful-engine/cluster'
 import {
   type PartitionRead,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
+  readProgress,
+} from '@actorlog/stateful-engine/engine'
 import {
   type Command,
   encodeCommand,
   invocationIn,
-} from '@actorlog/stateful-engine/messages/envelopes'
-import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { availablePartitions } from '@actorlog/stateful-engine/tools/availability'
+  namesOf,
+  partitionOf,
+} from '@actorlog/stateful-engine/messages'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 import {
+  availablePartitions,
   type BlockedMessage,
   type FailureSource,
   FailureTools,
-} from '@actorlog/stateful-engine/tools/failures'
+} from '@actorlog/stateful-engine/tools'
 import { readCommands } from '../store/inbox-commands.ts'
 import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
 import { partitionCount } from './reading.ts'

@@ -1,16 +1,15 @@
 // The ids of a kind for which anything is committed, in pages.
 import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { checkInteger, checkKeys, invalid } from '@actorlog/runtime/actors'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
 import {
   KeptEntries,
   type PartitionRead,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
-import { availablePartitions, lookUpOptions } from '@actorlog/stateful-engine/tools/availability'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
+} from '@actorlog/stateful-engine/engine'
+import { namesOf } from '@actorlog/stateful-engine/messages'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { availablePartitions, lookUpOptions, withinLimits } from '@actorlog/stateful-engine/tools'
 import { entityIn } from '../store/records.ts'
 import { partitionCount } from './reading.ts'
 

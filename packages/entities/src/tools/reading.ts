@@ -1,21 +1,26 @@
 // What is committed of entities, for tools. It needs neither their code nor a process that runs them.
 import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
 import { textIn } from '@actorlog/io-node/byte-strings'
-import { describeGivenTopic } from '@actorlog/stateful-engine/cluster/topics'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
+import { describeGivenTopic } from '@actorlog/stateful-engine/cluster'
+import { type InputProgress, readChangelog } from '@actorlog/stateful-engine/engine'
 import {
-  type InputProgress,
-  readChangelog,
-} from '@actorlog/stateful-engine/engine/store/read-changelog'
-import { checkName, ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { kindOfInbox, namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { storedShape } from '@actorlog/stateful-engine/state/versions'
-import { lookUpOptions } from '@actorlog/stateful-engine/tools/availability'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
-import { describeGroup, ownerOf, type PartitionOwner } from '@actorlog/stateful-engine/tools/owners'
-import { readProgresses } from '@actorlog/stateful-engine/tools/stored-progress'
-import type { TimerDescription } from '@actorlog/stateful-engine/tools/timers'
+  checkName,
+  ID_BYTES_MAX,
+  kindOfInbox,
+  namesOf,
+  partitionOf,
+} from '@actorlog/stateful-engine/messages'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { decodeValue, storedShape } from '@actorlog/stateful-engine/state'
+import type { TimerDescription } from '@actorlog/stateful-engine/tools'
+import {
+  describeGroup,
+  lookUpOptions,
+  ownerOf,
+  type PartitionOwner,
+  readProgresses,
+  withinLimits,
+} from '@actorlog/stateful-engine/tools'
 import {
   decodeParked,
   decodeTimer,

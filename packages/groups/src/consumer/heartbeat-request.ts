@@ -1,6 +1,6 @@
 // The checks of a ConsumerGroupHeartbeat that need no group. Any broker makes them, coordinator or not.
 import { errorCodes } from '@actorlog/protocol'
-import type { ConsumerGroupHeartbeatRequest } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+import type { ConsumerGroupHeartbeatRequest } from '@actorlog/protocol/client'
 import type { GroupSettings } from '../call.ts'
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../member-epochs.ts'
 import type { Fault } from '../modern-group.ts'

@@ -1,5 +1,5 @@
 // Which member has the state of which partitions, so that an application can route interactive queries.
-import type { StreamsGroupHeartbeatResponseEndpointToPartitions as Endpoint } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import type { StreamsGroupHeartbeatResponseEndpointToPartitions as Endpoint } from '@actorlog/protocol/client'
 import type { TopicDirectory } from '../call.ts'
 import type { ConfiguredTopology } from './internal-topics.ts'
 import type { StreamsGroup } from './streams-group.ts'

@@ -1,7 +1,7 @@
 // The checks of a StreamsGroupHeartbeat that need no group. Any broker makes them, coordinator or not.
 import type { KafkaVersion } from '@actorlog/config'
 import { errorCodes } from '@actorlog/protocol'
-import type { StreamsGroupHeartbeatRequest } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import type { StreamsGroupHeartbeatRequest } from '@actorlog/protocol/client'
 import { JOIN_EPOCH, STATIC_LEAVE_EPOCH } from '../member-epochs.ts'
 import type { Fault } from '../modern-group.ts'
 import { invalidTopology } from './internal-topics.ts'

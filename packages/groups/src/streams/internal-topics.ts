@@ -2,7 +2,7 @@
 // subtopology has, and what keeps the group from being ready. The counts must be those that Apache Kafka would choose,
 // or the group could not go on after its directory has moved.
 import { errorCodes } from '@actorlog/protocol'
-import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client/19-create-topics'
+import type { CreateTopicsRequestCreatableTopic } from '@actorlog/protocol/client'
 import type { TopicDirectory } from '../call.ts'
 import { metadataHash } from '../metadata-hash.ts'
 import type { Fault } from '../modern-group.ts'

@@ -1,5 +1,5 @@
 // How far the members of a streams group have restored the state of their tasks, as they report it since Kafka 4.4.
-import type { StreamsGroupHeartbeatRequest } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import type { StreamsGroupHeartbeatRequest } from '@actorlog/protocol/client'
 import { type TaskId, taskId } from './tasks.ts'
 
 type Offsets = NonNullable<StreamsGroupHeartbeatRequest['taskOffsets']>

@@ -2,7 +2,7 @@
 // the first request.
 
 import type { Cluster } from '@actorlog/broker'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import { ControllerWatch } from './controller-watch.ts'
 import { EventHistory } from './event-history.ts'
 import { type ExternalCluster, isExternal } from './external-cluster.ts'

@@ -2,7 +2,7 @@
 
 import type { Admin, CallOptions } from '@actorlog/client'
 import type { BrokerView, Overview } from '@actorlog/console'
-import { allTopics } from '@actorlog/operations/topics/all-topics'
+import { allTopics } from '@actorlog/operations/topics'
 
 /** The overview without what is measured. */
 export type Summary = Omit<Overview, 'name' | 'hasRates' | 'brokers' | 'throughput'> & {

@@ -1,9 +1,9 @@
 // Follows groups over time: their lag in records and in seconds, and their rebalances, for which brokers have no event.
 
 import type { Client, GroupDescription } from '@actorlog/client'
-import { lagOf, WHOLE_LAG } from '@actorlog/operations/groups/lag'
-import { firstRecord } from '@actorlog/operations/records/resend'
-import { plural } from '@actorlog/user-io/text/plural'
+import { lagOf, WHOLE_LAG } from '@actorlog/operations/groups'
+import { firstRecord } from '@actorlog/operations/records'
+import { plural } from '@actorlog/user-io/text'
 import type { EventHistory } from './event-history.ts'
 import { Series } from './series.ts'
 import { findTopic } from './topic-id.ts'

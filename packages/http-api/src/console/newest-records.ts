@@ -1,10 +1,9 @@
 // Reads the newest records before given offsets. A log can only be read forward, so this goes back in growing steps.
 
 import type { RecordPage } from '@actorlog/console'
-import { larger, smaller } from '@actorlog/operations/records/read-bounds'
-import { whole } from '@actorlog/operations/records/read-records'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { count } from '@actorlog/user-io/text/plural'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
+import { larger, smaller, whole } from '@actorlog/operations/records'
+import { count } from '@actorlog/user-io/text'
 import {
   KEPT_BYTES_MAX,
   mergedByTime,

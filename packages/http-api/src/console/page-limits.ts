@@ -1,6 +1,6 @@
 // How much a page of records holds, and which records get onto it.
 
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
 
 export const RECORDS_MAX = 100
 /** With a filter, over all partitions. */

@@ -2,8 +2,7 @@
 
 import { ActorlogError, type Client } from '@actorlog/client'
 import type { PartEdit, RecordWrite } from '@actorlog/console'
-import { fromJson } from '@actorlog/operations/records/bytes-text'
-import { editedRecord, type RecordPlace, recordAt } from '@actorlog/operations/records/resend'
+import { editedRecord, fromJson, type RecordPlace, recordAt } from '@actorlog/operations/records'
 import type { Part } from '@actorlog/schema-registry/record-decoder'
 import {
   type JsonEncoder,

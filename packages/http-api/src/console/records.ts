@@ -2,11 +2,10 @@
 
 import { type CallOptions, type Client, onAbort } from '@actorlog/client'
 import type { RecordPage, RecordView } from '@actorlog/console'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { whole } from '@actorlog/operations/records/read-records'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { type RecordPlace, recordAt } from '@actorlog/operations/records/resend'
-import { plural } from '@actorlog/user-io/text/plural'
+import { partitionName } from '@actorlog/operations'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
+import { type RecordPlace, recordAt, whole } from '@actorlog/operations/records'
+import { plural } from '@actorlog/user-io/text'
 import { newestRecords } from './newest-records.ts'
 import {
   KEPT_BYTES_MAX,

@@ -1,7 +1,6 @@
 // Turns the events of a cluster into a scenario file that repeats its faults.
 
-import { someOf } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { printable, someOf } from '@actorlog/user-io/text'
 import type { ConsoleEvent } from './event-history.ts'
 
 /** Longer than a broker's session, so that a shortened fault still causes its election. */

@@ -4,7 +4,7 @@ import { ActorlogError } from '@actorlog/client'
 import type { Page, SubjectView, TopicSubjects } from '@actorlog/console'
 import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
-import { registryOf } from '@actorlog/fault-injector/registry-of'
+import { registryOf } from '@actorlog/fault-injector'
 import { messagesOf, readableSchema } from '@actorlog/record-schemas'
 import {
   type RegistryConnection,

@@ -3,9 +3,8 @@
 import { setImmediate } from 'node:timers/promises'
 import { type CallOptions, type Client, onAbort } from '@actorlog/client'
 import type { SearchUpdate } from '@actorlog/console'
-import { whole } from '@actorlog/operations/records/read-records'
-import { exactTimestamp, type RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { exactTimestamp, type RawConsumedRecord, whole } from '@actorlog/operations/records'
+import { someOf } from '@actorlog/user-io/text'
 import { findTopic } from './topic-id.ts'
 import { type RecordQuery, sizeOf, TopicRead } from './topic-read.ts'
 

@@ -1,7 +1,7 @@
 // Tells a topic from an earlier one of the same name, whose offsets mean nothing in it.
 
 import type { Admin, CallOptions, TopicPartition } from '@actorlog/client'
-import { placesIn } from '@actorlog/operations/records/read-records'
+import { placesIn } from '@actorlog/operations/records'
 import { HttpError } from '../control/http-error.ts'
 
 /** A topic by its name. With `topicId`, a later topic of that name is refused. */

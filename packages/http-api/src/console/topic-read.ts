@@ -8,23 +8,26 @@ import {
   type TopicPartition,
 } from '@actorlog/client'
 import type { DecodedView, RecordView } from '@actorlog/console'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { toJson } from '@actorlog/operations/records/bytes-text'
-import { type Format, type Formats, readersOf } from '@actorlog/operations/records/deserializers'
-import type { Take } from '@actorlog/operations/records/flushed-batches'
-import type { OffsetRange } from '@actorlog/operations/records/offset-range'
-import { PartitionBounds } from '@actorlog/operations/records/partition-bounds'
-import { larger } from '@actorlog/operations/records/read-bounds'
-import { type Reading, readRecords } from '@actorlog/operations/records/read-records'
+import { partitionName } from '@actorlog/operations'
+import type { OffsetRange, Take } from '@actorlog/operations/records'
 import {
+  exactTimestamp,
   type FilterOptions,
+  type Format,
+  type Formats,
   filteredParts,
+  larger,
+  PartitionBounds,
+  type RawConsumedRecord,
+  type Reading,
   type RecordFilter,
+  readersOf,
+  readRecords,
   recordFilter,
+  toJson,
+  transactionMarks,
   Unparsed,
-} from '@actorlog/operations/records/record-filter'
-import { exactTimestamp, type RawConsumedRecord } from '@actorlog/operations/records/record-line'
-import { transactionMarks } from '@actorlog/operations/records/transaction-marks'
+} from '@actorlog/operations/records'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
 import {
   type Decoded,
@@ -35,7 +38,7 @@ import {
   RecordDecoder,
   storedJson,
 } from '@actorlog/schema-registry/record-decoder'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { someOf } from '@actorlog/user-io/text'
 import type { NamedTopic } from './topic-id.ts'
 
 /** For a schema's lookup, and again for decoding a page. */

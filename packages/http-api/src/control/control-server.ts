@@ -1,8 +1,8 @@
 // The HTTP servers of a running cluster, of a console for any cluster, and of the facts of tests.
 
 import type { Client } from '@actorlog/client'
-import { type FactsSource, factsOf } from '@actorlog/cluster-history/facts/facts-source'
-import { ownConnection } from '@actorlog/listeners/own-client'
+import { type FactsSource, factsOf } from '@actorlog/cluster-history/facts'
+import { ownConnection } from '@actorlog/listeners/clients'
 import type { ConsoleContext } from '../console/context.ts'
 import { LentClients } from '../console/lent-clients.ts'
 import { MetricsContext } from '../metrics/context.ts'

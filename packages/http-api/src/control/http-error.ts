@@ -1,6 +1,6 @@
 // The errors of the HTTP API, and which status the errors of a cluster's operations get.
 
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 import { VerbRefused } from './verbs.ts'
 
 type ErrorStatus = 400 | 401 | 403 | 404 | 409 | 413 | 429 | 500 | 503 | 504

@@ -6,7 +6,7 @@ import { createServer, type RequestListener, type Server } from 'node:http'
 import { assert } from '@actorlog/assert'
 import { expectNoListener } from '@actorlog/io-node/port-probe'
 import { isWildcard } from '@actorlog/listeners/addresses'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import { nanoid } from 'nanoid'
 import type { Route, ServerAccess } from './route.ts'
 

@@ -1,7 +1,7 @@
 // A response that streams one JSON value per line for as long as the client reads it.
 
 import { onAbort } from '@actorlog/client'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import { httpErrorOf } from './http-error.ts'
 
 export const jsonLinesType = 'application/x-ndjson'

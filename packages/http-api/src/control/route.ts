@@ -1,9 +1,9 @@
 // Describes one route of the HTTP API: its schemas validate requests and also become the OpenAPI document.
 
 import type { Cluster } from '@actorlog/broker'
-import type { FactsSource } from '@actorlog/cluster-history/facts/facts-source'
-import type { OwnClient } from '@actorlog/listeners/own-client'
-import type { ResetOptions } from '@actorlog/operations/reset-options'
+import type { FactsSource } from '@actorlog/cluster-history/facts'
+import type { OwnClient } from '@actorlog/listeners/clients'
+import type { ResetOptions } from '@actorlog/operations'
 import * as v from 'valibot'
 import type { ConsoleContext } from '../console/context.ts'
 import type { LentClients } from '../console/lent-clients.ts'

@@ -2,9 +2,8 @@
 // are validated and executed in one place.
 
 import type { Cluster } from '@actorlog/broker'
-import { faultsOf } from '@actorlog/fault-injector/faults'
-import { brokerFault, partitionFault } from '@actorlog/fault-injector/short-forms'
-import { plural } from '@actorlog/user-io/text/plural'
+import { brokerFault, faultsOf, partitionFault } from '@actorlog/fault-injector'
+import { plural } from '@actorlog/user-io/text'
 
 /** Injects or heals faults. */
 export const chaosVerbs = ['kill', 'pause', 'resume', 'restart', 'cut', 'heal'] as const

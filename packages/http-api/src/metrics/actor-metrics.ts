@@ -1,6 +1,6 @@
 // The metrics of actors, their threads, and the faults that act on them.
 
-import type { Fault } from '@actorlog/fault-injector/fault'
+import type { Fault } from '@actorlog/fault-injector'
 import type { FailoverClock } from './failover-clock.ts'
 import type { Reading } from './reading.ts'
 import { type Samples, sumsBy } from './samples.ts'

@@ -2,7 +2,7 @@
 // the first scrape.
 
 import type { Cluster } from '@actorlog/broker'
-import type { OwnClient } from '@actorlog/listeners/own-client'
+import type { OwnClient } from '@actorlog/listeners/clients'
 import { FailoverClock } from './failover-clock.ts'
 import type { Scraper } from './scrape.ts'
 

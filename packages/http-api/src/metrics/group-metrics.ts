@@ -1,6 +1,6 @@
 // Metrics of groups, under the names of kafka_exporter, kafka-lag-exporter and Strimzi's JMX rules.
 
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
+import { partitionName } from '@actorlog/operations'
 import type { LagClock } from './lag-clock.ts'
 import type { Reading } from './reading.ts'
 import { type Samples, sumsBy } from './samples.ts'

@@ -1,9 +1,9 @@
 // Scrapes a cluster. Groups and entities are read by a client that stays connected; the brokers report all else.
 
 import { Client, type GroupDescription } from '@actorlog/client'
-import { faultsOf } from '@actorlog/fault-injector/faults'
-import { ownConnection } from '@actorlog/listeners/own-client'
-import { WHOLE_LAG } from '@actorlog/operations/groups/lag'
+import { faultsOf } from '@actorlog/fault-injector'
+import { ownConnection } from '@actorlog/listeners/clients'
+import { WHOLE_LAG } from '@actorlog/operations/groups'
 import {
   describeEntityKind,
   type EntityKindDescription,

@@ -1,8 +1,10 @@
 // The life of a delegation token: who may renew or expire it, and until when.
 import { type Api, decodeMessage, errorCodes as E, encodeRequest } from '@actorlog/protocol'
-import { createDelegationTokenApi } from '@actorlog/protocol/client/38-create-delegation-token'
-import { renewDelegationTokenApi } from '@actorlog/protocol/client/39-renew-delegation-token'
-import { expireDelegationTokenApi } from '@actorlog/protocol/client/40-expire-delegation-token'
+import {
+  createDelegationTokenApi,
+  expireDelegationTokenApi,
+  renewDelegationTokenApi,
+} from '@actorlog/protocol/client'
 import t from 'tap'
 import { delegationTokenOf, delegationTokensOf } from '../security/records.ts'
 import { Cluster } from './cluster.test.kit.ts'

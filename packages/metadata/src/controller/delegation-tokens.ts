@@ -9,9 +9,11 @@ import type {
   EnvelopeResponse,
   RenewDelegationTokenResponse,
 } from '@actorlog/protocol/client'
-import { createDelegationTokenApi } from '@actorlog/protocol/client/38-create-delegation-token'
-import { renewDelegationTokenApi } from '@actorlog/protocol/client/39-renew-delegation-token'
-import { expireDelegationTokenApi } from '@actorlog/protocol/client/40-expire-delegation-token'
+import {
+  createDelegationTokenApi,
+  expireDelegationTokenApi,
+  renewDelegationTokenApi,
+} from '@actorlog/protocol/client'
 import type { DelegationTokenRecord } from '@actorlog/protocol/metadata'
 import type { MetadataRecord } from '../metadata-record.ts'
 import { isSameSecret, tokenHmac } from '../security/hashes.ts'

@@ -2,8 +2,7 @@
 
 import type { Client, PartialOptions } from '@actorlog/client'
 import type { BlockedWork } from '@actorlog/stateful-system'
-import { plural } from '@actorlog/user-io/text/plural'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { plural, shellWord } from '@actorlog/user-io/text'
 import { groupLag } from './lag.ts'
 
 const NOUNS = { processor: 'blocked key', entity: 'blocked id', workflow: 'blocked run' }

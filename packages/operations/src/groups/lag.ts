@@ -8,7 +8,7 @@ import {
   type GroupOffset,
   type PartialOptions,
 } from '@actorlog/client'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { someOf } from '@actorlog/user-io/text'
 import { partitionName } from '../partitions/partition-name.ts'
 
 /** A group's description, by default without reading records for its lag; undefined if it does not exist yet. */

@@ -3,8 +3,8 @@
 
 import type { CallOptions, Client } from '@actorlog/client'
 import type { GroupProgram } from '@actorlog/stateful-system'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import { shellWord } from '@actorlog/user-io/text/printable'
+import { ExplainedError } from '@actorlog/user-io'
+import { shellWord } from '@actorlog/user-io/text'
 
 /** Undefined for the group of anything else. */
 export async function programOf(

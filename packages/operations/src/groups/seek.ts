@@ -7,9 +7,9 @@ import type {
   PartitionPosition,
   TopicPartition,
 } from '@actorlog/client'
-import { ExplainedError, usageError } from '@actorlog/user-io/explained-error'
-import { shellWord } from '@actorlog/user-io/text/printable'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { ExplainedError, usageError } from '@actorlog/user-io'
+import { shellWord } from '@actorlog/user-io/text'
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { larger, smaller } from '../records/read-bounds.ts'

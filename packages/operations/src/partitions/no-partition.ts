@@ -1,5 +1,5 @@
 // The error for a partition that a topic does not have.
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 
 /** The error, for a topic with `count` partitions. */
 export function noPartition(topic: string, partition: number, count: number): ExplainedError {

@@ -7,7 +7,7 @@ import {
   readEntity,
   readProcessorKey,
 } from '@actorlog/stateful-system'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 import { isKnown } from './entity-values.ts'
 import { ENTITIES, ofKnown, PROCESSORS } from './program-types.ts'
 

@@ -8,7 +8,7 @@ import {
   listProcessors,
   processorFailures,
 } from '@actorlog/stateful-system'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+import { ExplainedError } from '@actorlog/user-io'
 
 /** The tools of a type, and its words. */
 export interface ProgramType {

@@ -1,7 +1,7 @@
 // Takes the batches of a consumer so that its group commits only the records that have been taken and flushed.
 
 import { type ConsumedBatch, type Consumer, type ConsumerOptions, onAbort } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import type { RawConsumedRecord } from './record-line.ts'
 
 /** Taken between two flushes. Even a slow reader must get through so much before its group evicts the member. */

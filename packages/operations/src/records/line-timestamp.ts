@@ -1,6 +1,6 @@
 // The timestamp of a line of `produce --ndjson`. Kafka counts milliseconds; many tools count in other units.
 
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { timestampOf } from './offset-range.ts'
 import { DATE_DIGITS, MILLISECONDS_MAX } from './time-unit.ts'
 

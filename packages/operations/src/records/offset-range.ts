@@ -5,8 +5,8 @@
 //   a time is milliseconds or seconds since 1970, an ISO date, or a duration before now such as -1h
 
 import { durationMs } from '@actorlog/client/duration'
-import { usageError } from '@actorlog/user-io/explained-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { usageError } from '@actorlog/user-io'
 import { wrongTimeUnit } from './time-unit.ts'
 
 /** Where to start, and the time or offset before which to stop. */

@@ -7,7 +7,7 @@ import {
   type PartialOptions,
   type TopicPartition,
 } from '@actorlog/client'
-import { plural } from '@actorlog/user-io/text/plural'
+import { plural } from '@actorlog/user-io/text'
 import { partitionName } from '../partitions/partition-name.ts'
 import { endsOf, type Offsets } from './read-bounds.ts'
 

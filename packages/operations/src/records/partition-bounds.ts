@@ -2,7 +2,7 @@
 // the others are read.
 
 import type { Admin, TopicPartition } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { partitionName } from '../partitions/partition-name.ts'
 import { Unavailable } from '../unavailable.ts'
 import type { OffsetRange } from './offset-range.ts'

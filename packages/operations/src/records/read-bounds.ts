@@ -1,7 +1,7 @@
 // Looks up the offsets at which a read starts and stops in each partition.
 
 import type { Admin, Consumer, PartialOptions, TopicPartition } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { partitionName } from '../partitions/partition-name.ts'
 import type { OffsetRange } from './offset-range.ts'
 

@@ -17,7 +17,7 @@ import {
   topic,
   withRecordReader,
 } from '@actorlog/client'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { noPartition } from '../partitions/no-partition.ts'
 import { partitionName } from '../partitions/partition-name.ts'
 import { FlushedBatches, type Take } from './flushed-batches.ts'

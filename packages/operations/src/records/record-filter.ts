@@ -9,9 +9,9 @@ import {
   type Part,
   plainValueOf,
 } from '@actorlog/schema-registry/record-decoder'
-import { usageError } from '@actorlog/user-io/explained-error'
-import { plural } from '@actorlog/user-io/text/plural'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { usageError } from '@actorlog/user-io'
+import { plural } from '@actorlog/user-io/text'
 import { partitionName } from '../partitions/partition-name.ts'
 import { hexMatcherOf } from './hex-filter.ts'
 import { inAnySpelling, unescaped } from './json-escapes.ts'

@@ -2,8 +2,8 @@
 // It is the user's own code, from their own command line; records are only its arguments.
 
 import { stringifyBigints } from '@actorlog/bytes'
-import { usageError } from '@actorlog/user-io/explained-error'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { usageError } from '@actorlog/user-io'
 import { wrongTimeUnit } from './time-unit.ts'
 
 export const WHERE_NAMES = 'key, value, headers, topic, partition, offset, timestamp'

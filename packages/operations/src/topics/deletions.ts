@@ -7,8 +7,8 @@ import {
   type LogStart,
   type RecordDeletion,
 } from '@actorlog/client'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { ExplainedError } from '@actorlog/user-io'
+import { someOf } from '@actorlog/user-io/text'
 import { noPartition } from '../partitions/no-partition.ts'
 
 /** Without `partition`, every partition; without `before`, every record. */

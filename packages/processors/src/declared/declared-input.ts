@@ -1,9 +1,9 @@
 // Follows the processors that an input names in `filledBy`, for one partition of that input. It gathers the evidence,
 // and `DeclaredTime` decides what follows from it. No timeout moves event time here.
 import type { FetchedRecord } from '@actorlog/client'
-import { sleep } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
-import type { NamedWay } from '@actorlog/stateful-engine/messages/lineage'
+import { sleep } from '@actorlog/stateful-engine/cluster'
+import type { NamedWay } from '@actorlog/stateful-engine/messages'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import { POLL_MS, readGroup } from '../groups/upstream-group.ts'
 import { isSameDeclaration } from '../records/declaration.ts'
 import type { Origin } from '../records/origin.ts'

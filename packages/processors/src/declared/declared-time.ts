@@ -8,7 +8,7 @@
 // A promise is quick, but a partition without records never gives one. A catch-up passes such partitions. It is
 // also the only evidence behind an entity, where the messages of a writer may wait after its promise. And it is
 // the only one for an input with just `noWaitFor`, where it keeps the records that are already there from being late.
-import type { NamedWay } from '@actorlog/stateful-engine/messages/lineage'
+import type { NamedWay } from '@actorlog/stateful-engine/messages'
 import { CLOSED, type Origin } from '../records/origin.ts'
 import { type Frontiers, fastestOf, type Pending, promiseOf, type Stage } from './stages.ts'
 

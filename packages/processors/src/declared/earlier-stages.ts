@@ -1,9 +1,9 @@
 // Asks the brokers about the processors before a declared input, and waits until they have caught up.
 import { isDeepStrictEqual } from 'node:util'
 import { ActorlogError } from '@actorlog/client'
-import { sleep } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import type { NamedWay } from '@actorlog/stateful-engine/messages/lineage'
+import { sleep } from '@actorlog/stateful-engine/cluster'
+import type { NamedWay } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { catchUp, catchUpEntities, type Waiter } from '../groups/catch-up.ts'
 import { readGroup, sumOf, type UpstreamGroup } from '../groups/upstream-group.ts'
 import type { ProcessorSettings } from '../settings.ts'

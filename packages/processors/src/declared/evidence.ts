@@ -1,7 +1,7 @@
 // What the group of a writer says counts only once the input is read as far as it reached afterwards. Then no record
 // that was committed with those offsets is still to come.
 import { ActorlogError } from '@actorlog/client'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import type { WaitReports } from './wait-reports.ts'
 
 type State<Answer> =

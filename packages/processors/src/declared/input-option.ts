@@ -1,6 +1,6 @@
 // Checks the options `filledBy` and `noWaitFor` of a processor's inputs and tables.
 import { invalid } from '@actorlog/runtime/actors'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
+import type { Kind } from '@actorlog/stateful-engine/messages'
 import type { Declaration } from '../records/declaration.ts'
 import type { TopicWriters } from '../records/writers.ts'
 import type { ProcessorSettings } from '../settings.ts'

@@ -1,7 +1,7 @@
 // Later processors go by the offsets of this processor's group. Those can expire, be deleted, or hold an earlier
 // declaration, and a partition that gets no record would never commit them again.
 import { ActorlogError } from '@actorlog/client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { readGroup } from '../groups/upstream-group.ts'
 import { isSameDeclaration } from '../records/declaration.ts'
 import { sourceName } from '../records/watermark.ts'

@@ -1,8 +1,8 @@
 // Finds the processors before a declared input: each named processor names its own writers.
 import { type Client, userDataOf } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
-import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
-import { namesOf, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
+import { findTopic } from '@actorlog/stateful-engine/cluster'
+import { namesOf, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages'
 import { isRefusal, POLL_MS } from '../groups/upstream-group.ts'
 import {
   checkNoCircle,

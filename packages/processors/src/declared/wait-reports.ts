@@ -1,7 +1,7 @@
 // Warns when a declared input has waited long for an earlier processor. No warning ends a wait.
 import type { Client } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
+import { warnOnce } from '@actorlog/stateful-engine/cluster'
 import { STANDSTILL_MS } from '../groups/catch-up.ts'
 import { closesBetween } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'

@@ -1,9 +1,9 @@
 // Writes to `<name>-dead-letters`: for a step that is given up, and for a record that is late.
 
 import type { FetchedRecord, RawRecord as RawOutput } from '@actorlog/client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { REASON } from '@actorlog/stateful-engine/handlers/dead-letters'
-import type { Destinations } from '@actorlog/stateful-engine/handlers/destinations'
+import type { Destinations } from '@actorlog/stateful-engine/handlers'
+import { REASON } from '@actorlog/stateful-engine/handlers'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { isTimeHeader } from '../records/original-timestamp.ts'
 import type { TimeWindow } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'

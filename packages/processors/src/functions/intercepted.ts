@@ -1,6 +1,6 @@
 // Puts the interceptors of a system and of a processor around the processor's functions.
 import { type Interceptor, intercept, interceptorsOf } from '@actorlog/runtime/actors'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { keyShown } from '../records/shown-keys.ts'
 import type { ProcessorSettings, Steps } from '../settings.ts'
 import type { StepContext } from './step-context.ts'

@@ -9,8 +9,8 @@ import {
   messageOf,
   UnreceivedStates,
 } from '@actorlog/runtime/actors'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
+import { holdError } from '@actorlog/stateful-engine/handlers'
+import { isPlainObject } from '@actorlog/stateful-engine/state'
 import { type DecodedRecord, inputNamed, rekeyed } from '../records/decoding.ts'
 import { keyIn } from '../records/repartition-record.ts'
 import { keyHeaders } from '../records/shown-keys.ts'

@@ -10,23 +10,23 @@ import {
   type ServiceDefinition,
   type Tells,
 } from '@actorlog/runtime/actors'
-import { randomId } from '@actorlog/stateful-engine/cluster/thread-client'
-import { type TraceHeaders, traceIn } from '@actorlog/stateful-engine/cluster/tracing'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { sendAfterCommit } from '@actorlog/stateful-engine/handlers/actor-messages'
+import { randomId, type TraceHeaders, traceIn } from '@actorlog/stateful-engine/cluster'
 import {
+  sendAfterCommit,
   TimerContext,
   type TimerHost,
   type TimerRequest,
-} from '@actorlog/stateful-engine/handlers/timers'
-import { refOf, type Sender } from '@actorlog/stateful-engine/messages/ref'
-import { envelopeOf } from '@actorlog/stateful-engine/messages/tells'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
+} from '@actorlog/stateful-engine/handlers'
+import type { Kind } from '@actorlog/stateful-engine/messages'
 import {
+  envelopeOf,
+  refOf,
+  type Sender,
   TOKEN_LENGTH,
   toldWorkflowOf,
   type WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
+} from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { ORIGIN } from '../records/origin.ts'
 import type { Step } from '../records/steps.ts'
 import type { TimeWindow } from '../records/windows.ts'

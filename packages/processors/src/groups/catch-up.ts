@@ -1,10 +1,9 @@
 // The one wait for an earlier stage, for windows, timers and lookups: until the offsets of its group have
 // reached the present ends of its inputs.
 import { processorNames } from '@actorlog/client/library-topics'
-import { sleep, warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { mayHaveLeft } from '@actorlog/stateful-engine/messages/lineage-progress'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
+import { sleep, warnOnce } from '@actorlog/stateful-engine/cluster'
+import { mayHaveLeft, namesOf } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { sourceName } from '../records/watermark.ts'
 import type { KnownProcessor } from '../settings.ts'
 import {

@@ -1,13 +1,9 @@
 // Asks the brokers how far another processor has come. Its group's offsets say so, also while no process runs it.
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { isFirst, warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { findTopic, partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import {
-  decodeLineageProgress,
-  type LineageProgress,
-} from '@actorlog/stateful-engine/messages/lineage-progress'
+import { findTopic, isFirst, partitionsOf, warn } from '@actorlog/stateful-engine/cluster'
+import { decodeLineageProgress, type LineageProgress } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { decodeFrontier, type Frontier } from '../records/origin.ts'
 import { SharedAnswers } from '../records/shared-answers.ts'
 import { sourceName } from '../records/watermark.ts'

@@ -3,9 +3,8 @@
 // A task sees only its own partition, so it can only suspect that. The suspicion starts a comparison of all partitions.
 // Keys of plain text in their murmur2 partitions raise none, and so cost no request.
 import type { FetchedRecord } from '@actorlog/client'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import { partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { partitionsOf, warnOnce } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { ProcessorSettings } from '../settings.ts'
 import { formOf, judgeKeys, type KeySample, type Verdict } from './key-conflicts.ts'
 import { newestKeys } from './newest-keys.ts'

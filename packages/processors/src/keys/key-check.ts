@@ -1,6 +1,6 @@
 // Passes a sample of a task's keys to the check that fits its processor.
 import type { Client, FetchedRecord } from '@actorlog/client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { ProcessorSettings } from '../settings.ts'
 import { InputKeys } from './input-keys.ts'
 import { NewKeyTypes } from './new-key-types.ts'

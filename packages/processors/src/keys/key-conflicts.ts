@@ -3,7 +3,7 @@
 // The proof of a conflict is one key in two inputs. Where the samples share no key, many keys that follow different
 // rules count too.
 import { bytesOf, textIn } from '@actorlog/io-node/byte-strings'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
+import { isPlainObject } from '@actorlog/stateful-engine/state'
 import { PARTITIONERS, type Partitioner } from './partitioners.ts'
 
 /** The key of a record in an input. */

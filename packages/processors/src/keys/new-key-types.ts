@@ -2,8 +2,8 @@
 //
 // A task sees the new keys that it sends, and those that all other partitions send to it. So it needs no request.
 import type { FetchedRecord } from '@actorlog/client'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { warnOnce } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import type { ProcessorSettings } from '../settings.ts'
 
 interface Example {

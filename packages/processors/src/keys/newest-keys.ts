@@ -1,7 +1,7 @@
 // Reads the keys of the newest records in all partitions of an input, whichever process runs those partitions.
 import { type AnyTopic, bytesToDecode, type Client, readUpTo } from '@actorlog/client'
 import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
 import { type KeySample, plainText, type SampledKey } from './key-conflicts.ts'
 
 /** What is read of all partitions together. Each partition gives at least one record. */

@@ -3,7 +3,7 @@
 import { inspect } from 'node:util'
 import { type AnyTopic, type Client, encodeToText, textDecoderOf } from '@actorlog/client'
 import { latin1, utf8Of } from '@actorlog/io-node/byte-strings'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
+import { warnOnce } from '@actorlog/stateful-engine/cluster'
 import { shownBytes } from './key-conflicts.ts'
 import { Sampler } from './sampler.ts'
 

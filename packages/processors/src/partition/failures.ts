@@ -2,16 +2,15 @@
 import { ActorlogError, checkedRecord, type RawRecord as RawOutput } from '@actorlog/client'
 import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { ActorError, codeOf, isRefusal, messageOf } from '@actorlog/runtime/actors'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
+import type { FailedAttempt } from '@actorlog/stateful-engine/handlers'
 import {
   deadLetterHeaders,
+  holdReasonOf,
   reportDeadLetter,
-} from '@actorlog/stateful-engine/handlers/dead-letters'
-import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import type { FailedAttempt } from '@actorlog/stateful-engine/handlers/retry'
-import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/handlers'
+import { summaryWithCauses } from '@actorlog/stateful-engine/messages'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { deserializeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import { letterOf, prepareForDeadLetter } from '../functions/dead-letters.ts'
 import { extendFirst } from '../functions/join.ts'
 import type { KeyedSteps } from '../functions/keyed-steps.ts'

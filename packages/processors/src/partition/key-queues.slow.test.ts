@@ -1,7 +1,7 @@
 // Whatever fails for a while, and wherever the task is restarted, each key gets the results of a run without failures.
 // A key with many records gets the pairs of a model, and costs no more for each record than a key with few.
 import { codec, FetchedRecord, RecordHeaders } from '@actorlog/client'
-import { PartitionStore } from '@actorlog/stateful-engine/engine/store/partition-store'
+import { PartitionStore } from '@actorlog/stateful-engine/engine'
 import t from 'tap'
 import { processor } from '../definition.ts'
 import { Attempts } from '../functions/attempts.ts'

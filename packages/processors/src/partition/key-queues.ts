@@ -5,11 +5,9 @@
 // blocked key settles
 // after each step, which finds the step that fails, and repeats only that one from then on.
 import { isInstance } from '@actorlog/runtime/actors'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { BlockedKey, FetchedPlace } from '@actorlog/stateful-engine/engine/program/program'
-import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import { isRetried } from '@actorlog/stateful-engine/handlers/retry'
-import { RetryPauses } from '@actorlog/stateful-engine/handlers/retry-pauses'
+import { warn } from '@actorlog/stateful-engine/cluster'
+import { holdReasonOf, isRetried, RetryPauses } from '@actorlog/stateful-engine/handlers'
+import type { BlockedKey, FetchedPlace } from '@actorlog/stateful-engine/program'
 import type { Attempts } from '../functions/attempts.ts'
 import { type KeyedSteps, StepRepetition } from '../functions/keyed-steps.ts'
 import { carriedRecord } from '../records/repartition-record.ts'

@@ -1,7 +1,7 @@
 // Looks for new orders to retry or skip while a key fails. The partitions of a thread share the looks, since an outage
 // fails keys in all of them.
 import type { Client } from '@actorlog/client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { type OrdersPosition, readOrders, type UnblockOrder } from '../store/unblock-orders.ts'
 
 const LOOK_EVERY_MS = 1000

@@ -4,14 +4,9 @@
 //                     └───────────────── without keyBy ────────────────▲
 
 import { ActorError, messageOf } from '@actorlog/runtime/actors'
-import { partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type {
-  BlockedKey,
-  Input,
-  Logic,
-  Task,
-} from '@actorlog/stateful-engine/engine/program/program'
-import { wakeAt } from '@actorlog/stateful-engine/handlers/timers'
+import { partitionsOf } from '@actorlog/stateful-engine/cluster'
+import { wakeAt } from '@actorlog/stateful-engine/handlers'
+import type { BlockedKey, Input, Logic, Task } from '@actorlog/stateful-engine/program'
 import type { SourceTimes } from '../declared/declared-input.ts'
 import { OffsetUpkeep } from '../declared/offset-upkeep.ts'
 import { Attempts } from '../functions/attempts.ts'

@@ -2,7 +2,7 @@
 // first, and calls its function. A record stays in the queues only if its key is blocked, or its function throws or
 // returns a promise.
 import type { FetchedRecord } from '@actorlog/client'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import type { StepEffects } from '../functions/step-effects.ts'
 import { prepareDecode } from '../records/decoding.ts'
 import { OriginReader } from '../records/origin.ts'

@@ -2,7 +2,7 @@
 // That is rare, so only their places are kept: objects for each would outlive a garbage collection, which then costs
 // more than their steps.
 import type { FetchedRecord } from '@actorlog/client'
-import type { FetchedPlace } from '@actorlog/stateful-engine/engine/program/program'
+import type { FetchedPlace } from '@actorlog/stateful-engine/program'
 import type { Queue, RecordStep } from '../records/steps.ts'
 
 type Fetch = FetchedPlace['fetch']

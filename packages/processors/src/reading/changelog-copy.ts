@@ -1,7 +1,7 @@
 // A copy of one partition of a processor's changelog, by record key, so that a further `get` reads only the tail.
 import type { Client, TopicPartition } from '@actorlog/client'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
+import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine'
+import type { Stored } from '@actorlog/stateful-engine/program'
 import { parseSlot, type Windowing } from '../records/windows.ts'
 import { checkLayout, layoutOf, type Progress } from '../time/progress.ts'
 

@@ -1,12 +1,13 @@
 // Lists the states of a processor's changelog in bounded memory. A partition is read once for each range of keys that
 // fits, and no consumer is open while the caller has a key.
 import type { Client } from '@actorlog/client'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
 import {
   type PartitionRead,
+  PROGRESS,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
+} from '@actorlog/stateful-engine/engine'
+import type { Stored } from '@actorlog/stateful-engine/program'
 import { OWN, parseSlot, type Windowing } from '../records/windows.ts'
 import { checkWindows } from './changelog-copy.ts'
 import { KeyRange, type KeyStates } from './key-range.ts'

@@ -1,6 +1,6 @@
 // The states of the first keys from a given one on, as many as fit into a limit. It is fed a whole changelog partition
 // in any order of keys, and gives up its last keys whenever it is full. Pure.
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
+import type { Stored } from '@actorlog/stateful-engine/program'
 
 /** A key with its states by id: one, or one for each window. */
 export interface KeyStates {

@@ -3,14 +3,14 @@ import { partitionOfKey } from '@actorlog/bytes'
 import type { Client } from '@actorlog/client'
 import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
 import { checkInteger, checkKeys, invalid, messageOf, type Thread } from '@actorlog/runtime/actors'
-import { clientOf } from '@actorlog/stateful-engine/cluster/thread-client'
 import {
+  clientOf,
   findTopic,
   partitionsOf,
   type TopicIdentity,
-} from '@actorlog/stateful-engine/cluster/topics'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import type { CurrentShape } from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/cluster'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import type { CurrentShape } from '@actorlog/stateful-engine/state'
 import { keyText } from '../records/repartition-record.ts'
 import { parseSlot } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'

@@ -3,8 +3,8 @@
 // Up to release 0.4.0 it was always the timestamp. The stream time of a processor never goes back, so the earlier
 // times would be late there. A processor that such a release has begun therefore neither takes nor marks them.
 import type { Client } from '@actorlog/client'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
-import { lineageWarning } from '@actorlog/stateful-engine/messages/lineage'
+import { warnOnce } from '@actorlog/stateful-engine/cluster'
+import { lineageWarning } from '@actorlog/stateful-engine/messages'
 import { decodeFrontier, type Origin, type OriginReader } from './origin.ts'
 
 /** Which times of an origin count: `any` with `timestamp: 'carried'`, `none` in a processor of an earlier release. */

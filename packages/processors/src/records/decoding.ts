@@ -12,7 +12,7 @@ import {
 } from '@actorlog/client'
 import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { isThenable, messageOf } from '@actorlog/runtime/actors'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
 
 export type DecodedRecord = ConsumedRecord<unknown, unknown>
 

@@ -6,12 +6,7 @@
 // The time ends with its mark, and so may the frontier. A mark has the form of an exponent, so that earlier
 // releases still read the number.
 import type { RecordHeaders } from '@actorlog/client'
-import {
-  decodeLineage,
-  isFollowed,
-  type Lineage,
-  ORIGIN,
-} from '@actorlog/stateful-engine/messages/lineage'
+import { decodeLineage, isFollowed, type Lineage, ORIGIN } from '@actorlog/stateful-engine/messages'
 import { type Declaration, declarationIn, namesIn } from './declaration.ts'
 import { isNamed, isUnawaited, type TopicWriters, type Writer, writerIn } from './writers.ts'
 

@@ -1,6 +1,6 @@
 // Whether a processor has named the writer of a record, and the errors if it has not. Pure.
 import { invalid } from '@actorlog/runtime/actors'
-import { isFollowed, type NamedWay } from '@actorlog/stateful-engine/messages/lineage'
+import { isFollowed, type NamedWay } from '@actorlog/stateful-engine/messages'
 import { namesIn } from './declaration.ts'
 
 /** What the options `filledBy` and `noWaitFor` of one input or table name. */

@@ -1,7 +1,7 @@
 // The step that each blocked key fails at. It is stored, so that tools can list it, and a person can retry or skip it.
 import { createHash } from 'node:crypto'
-import type { BlockedKey, Store } from '@actorlog/stateful-engine/engine/program/program'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import type { BlockedKey, Store } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { Queue } from '../records/steps.ts'
 import { FAILING } from '../records/windows.ts'
 import { entriesOf } from './keyed-state.ts'

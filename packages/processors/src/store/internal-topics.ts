@@ -3,18 +3,18 @@
 import type { Client } from '@actorlog/client'
 import { processorNames } from '@actorlog/client/library-topics'
 import { invalid } from '@actorlog/runtime/actors'
-import { checkOwnTopic, sizeFor } from '@actorlog/stateful-engine/cluster/own-topics'
 import {
-  SMALL_COMPACTED_SEGMENTS,
-  type TopicNeeds,
-} from '@actorlog/stateful-engine/cluster/topic-needs'
-import { optionsFor, type TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import {
+  checkOwnTopic,
   describeGivenTopic,
   findTopic,
+  optionsFor,
   partitionsOf,
+  SMALL_COMPACTED_SEGMENTS,
+  sizeFor,
   type TopicIdentity,
-} from '@actorlog/stateful-engine/cluster/topics'
+  type TopicNeeds,
+  type TopicOptions,
+} from '@actorlog/stateful-engine/cluster'
 import type { ProcessorSettings } from '../settings.ts'
 
 type Role = 'changelog' | 'repartition' | 'deadLetters'

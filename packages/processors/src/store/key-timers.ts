@@ -2,15 +2,14 @@
 
 import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { checkNoHiddenData, invalid } from '@actorlog/runtime/actors'
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { DueKeys } from '@actorlog/stateful-engine/handlers/due-keys'
 import {
+  DueKeys,
   earliestAfter,
   skippedMs,
   type TimerRequest,
-} from '@actorlog/stateful-engine/handlers/timers'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/handlers'
+import type { Store } from '@actorlog/stateful-engine/program'
+import { decodeValue, deserializeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { TimerStep } from '../records/steps.ts'
 import { OWN, parseSlot, type Slot, TIMERS } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'

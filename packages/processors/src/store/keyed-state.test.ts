@@ -1,7 +1,7 @@
 // Which states stay objects between two flushes.
 
-import { PartitionStore } from '@actorlog/stateful-engine/engine/store/partition-store'
-import { currentShape } from '@actorlog/stateful-engine/state/initial-state'
+import { PartitionStore } from '@actorlog/stateful-engine/engine'
+import { currentShape } from '@actorlog/stateful-engine/state'
 import t from 'tap'
 import { KeyedState } from './keyed-state.ts'
 

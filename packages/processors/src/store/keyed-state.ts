@@ -2,18 +2,20 @@
 // objects until the next `flush`.
 
 import { bytesOf, latin1 } from '@actorlog/io-node/byte-strings'
-import type { Store, Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
-import { ownState } from '@actorlog/stateful-engine/state/constants'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { currentShape, type GuardedShape } from '@actorlog/stateful-engine/state/initial-state'
-import { serializeState, serializeValue } from '@actorlog/stateful-engine/state/serialize-value'
+import { holdError } from '@actorlog/stateful-engine/handlers'
+import type { Store, Stored } from '@actorlog/stateful-engine/program'
 import {
   type CurrentShape,
+  currentShape,
+  deserializeValue,
+  type GuardedShape,
+  ownState,
+  serializeState,
+  serializeValue,
   shapeHeaders,
   storedShape,
   upgraded,
-} from '@actorlog/stateful-engine/state/versions'
+} from '@actorlog/stateful-engine/state'
 import { OWN, parseSlot, type Slot, type Windowing } from '../records/windows.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import { OpenWindows } from './open-windows.ts'

@@ -7,10 +7,12 @@ import { type Client, readUpTo } from '@actorlog/client'
 import { processorNames } from '@actorlog/client/library-topics'
 import { latin1 } from '@actorlog/io-node/byte-strings'
 import { codeOf } from '@actorlog/runtime/actors'
-import { checkOwnTopic } from '@actorlog/stateful-engine/cluster/own-topics'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { SMALL_COMPACTED_SEGMENTS } from '@actorlog/stateful-engine/cluster/topic-needs'
-import { findTopic } from '@actorlog/stateful-engine/cluster/topics'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import {
+  checkOwnTopic,
+  findTopic,
+  SMALL_COMPACTED_SEGMENTS,
+} from '@actorlog/stateful-engine/cluster'
 
 /** For the `FailingStep` with this sequence. */
 export interface UnblockOrder {

@@ -9,12 +9,12 @@ import {
   withGapListener,
 } from '@actorlog/client'
 import { codeOf } from '@actorlog/runtime/actors'
-import { plainTopic } from '@actorlog/stateful-engine/cluster/plain-bytes'
 import {
   describeTopic,
   partitionsOf,
+  plainTopic,
   type TopicIdentity,
-} from '@actorlog/stateful-engine/cluster/topics'
+} from '@actorlog/stateful-engine/cluster'
 
 type Bytes = Uint8Array | null
 export type TableBatch = ConsumedBatch<Bytes, Bytes>

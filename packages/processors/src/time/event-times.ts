@@ -2,7 +2,7 @@
 
 import type { AnyTopic, Client, FetchedRecord } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import { warnOnce } from '@actorlog/stateful-engine/cluster/thread-client'
+import { warnOnce } from '@actorlog/stateful-engine/cluster'
 import { CarriedTimes, warnOfEntities, warnOfIgnoredTime } from '../records/carried-time.ts'
 import { type DecodedRecord, eventTimeOf } from '../records/decoding.ts'
 import { type Origin, OriginReader } from '../records/origin.ts'

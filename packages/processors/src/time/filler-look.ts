@@ -5,8 +5,8 @@
 // whose offsets have reached its inputs' ends had written its outputs before any of those ends was listed.
 import { isDeepStrictEqual } from 'node:util'
 import type { TopicPartition } from '@actorlog/client'
-import { findTopic, partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { findTopic, partitionsOf } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import {
   type InputEnd,
   type UpstreamGroup,

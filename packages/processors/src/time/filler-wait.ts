@@ -1,8 +1,8 @@
 // The clock of one wait for a table's fillers: it ends the wait at the table's `maxWait`, and warns of a long one.
 import type { Client } from '@actorlog/client'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
-import { kindOfInbox } from '@actorlog/stateful-engine/messages/topics'
+import { warn } from '@actorlog/stateful-engine/cluster'
+import { kindOfInbox } from '@actorlog/stateful-engine/messages'
+import type { Task } from '@actorlog/stateful-engine/program'
 import {
   type InputEnd,
   sumOf,

@@ -1,5 +1,5 @@
 // Once in each `idleTimeout`, looks at the ends of the logs, so that time passes where no record makes it.
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { topicOfSource, type Watermark } from '../records/watermark.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { ReadAhead } from './read-ahead.ts'

@@ -3,7 +3,7 @@
 //
 // While a table's filler is behind, the records that come meanwhile get reads of their own. Otherwise each would wait
 // for the filler twice: with the records before it, and then for itself.
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import type { TableFillers } from './table-fillers.ts'
 
 /** A read that is under way. */

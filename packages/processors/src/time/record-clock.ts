@@ -1,7 +1,7 @@
 // The time by which timers are due: how far a partition has come in the timestamps of its records. A timer waits for
 // it, so that no timer overtakes a record that was stored in time, however late the process comes to both.
 import { ActorlogError, type FetchedRecord } from '@actorlog/client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { EarlierStages } from '../declared/earlier-stages.ts'
 import { WaitReports } from '../declared/wait-reports.ts'
 import type { Origin } from '../records/origin.ts'

@@ -1,7 +1,7 @@
 // With `keyBy`: tells every partition of the repartition topic how far a task's sources have come, since each gets only
 // some of their records.
-import { partitionsOf, type TopicIdentity } from '@actorlog/stateful-engine/cluster/topics'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { partitionsOf, type TopicIdentity } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { encodeReport, type SourceReport } from '../records/repartition-record.ts'
 import type { Source } from './source.ts'
 

@@ -1,9 +1,8 @@
 // A task's own partition of each input: its next record, decoded, and its stream time.
 import { type AnyTopic, bytesToDecode, codec, type FetchedRecord } from '@actorlog/client'
 import { latin1 } from '@actorlog/io-node/byte-strings'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { describeTopic, partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type { Input, Task } from '@actorlog/stateful-engine/engine/program/program'
+import { describeTopic, partitionsOf, warn } from '@actorlog/stateful-engine/cluster'
+import type { Input, Task } from '@actorlog/stateful-engine/program'
 import { DeclaredInput, type SourceTimes } from '../declared/declared-input.ts'
 import type { Origin } from '../records/origin.ts'
 import { FetchedStep } from '../records/steps.ts'

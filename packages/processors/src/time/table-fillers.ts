@@ -1,6 +1,6 @@
 // Makes the lookups in a table wait for the processors that fill it. Their groups tell how far they have come.
-import { sleep } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { sleep } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { namesItsWriters } from '../declared/stages.ts'
 import { awaitedBy, survey } from '../declared/survey.ts'
 import { catchUp, catchUpEntities, entitiesBefore } from '../groups/catch-up.ts'

@@ -4,8 +4,8 @@
 // The progress does not tell which windows had closed before that, and none may close twice. So the processed records
 // are read once more, for their times alone.
 import { batchesUpTo, FetchedRecord } from '@actorlog/client'
-import { warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { Task } from '@actorlog/stateful-engine/engine/program/program'
+import { warn } from '@actorlog/stateful-engine/cluster'
+import type { Task } from '@actorlog/stateful-engine/program'
 import { prepareDecode } from '../records/decoding.ts'
 import type { ProcessorSettings } from '../settings.ts'
 import type { EventTimes } from './event-times.ts'

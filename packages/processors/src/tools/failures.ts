@@ -2,17 +2,21 @@
 import type { Client, PartialOptions } from '@actorlog/client'
 import { processorNames } from '@actorlog/client/library-topics'
 import { latin1 } from '@actorlog/io-node/byte-strings'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
-import { findTopic, type TopicIdentity } from '@actorlog/stateful-engine/cluster/topics'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { readChangelog, readProgress } from '@actorlog/stateful-engine/engine/store/read-changelog'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import { findTopic, type TopicIdentity } from '@actorlog/stateful-engine/cluster'
 import {
   type PartitionRead,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { availablePartitions } from '@actorlog/stateful-engine/tools/availability'
-import { type BlockedMessage, FailureTools } from '@actorlog/stateful-engine/tools/failures'
-import { readProgresses } from '@actorlog/stateful-engine/tools/stored-progress'
+  readProgress,
+} from '@actorlog/stateful-engine/engine'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import {
+  availablePartitions,
+  type BlockedMessage,
+  FailureTools,
+  readProgresses,
+} from '@actorlog/stateful-engine/tools'
 import { KEY_HEADER, keyLabel } from '../records/key-labels.ts'
 import { FAILING } from '../records/windows.ts'
 import { decodeFailingStep, type FailingStep } from '../store/failing-steps.ts'

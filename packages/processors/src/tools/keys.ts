@@ -2,22 +2,18 @@
 import type { CallOptions, Client } from '@actorlog/client'
 import { bytesOf } from '@actorlog/io-node/byte-strings'
 import { checkInteger, invalid } from '@actorlog/runtime/actors'
-import { partitionsOf } from '@actorlog/stateful-engine/cluster/topics'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import {
-  PROGRESS,
-  readChangelog,
-  readProgress,
-} from '@actorlog/stateful-engine/engine/store/read-changelog'
+import { partitionsOf } from '@actorlog/stateful-engine/cluster'
 import {
   type PartitionRead,
+  PROGRESS,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { deserializeValue } from '@actorlog/stateful-engine/state/deserialize-value'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
-import { storedShape } from '@actorlog/stateful-engine/state/versions'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
-import type { TimerDescription } from '@actorlog/stateful-engine/tools/timers'
+  readProgress,
+} from '@actorlog/stateful-engine/engine'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { decodeValue, deserializeValue, storedShape } from '@actorlog/stateful-engine/state'
+import type { TimerDescription } from '@actorlog/stateful-engine/tools'
+import { withinLimits } from '@actorlog/stateful-engine/tools'
 import { keyLabel, labelOfHex } from '../records/key-labels.ts'
 import { FAILING, OWN, parseSlot, TIMERS } from '../records/windows.ts'
 import { decodeFailingStep } from '../store/failing-steps.ts'

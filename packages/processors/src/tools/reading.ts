@@ -4,16 +4,18 @@ import {
   describeGivenTopic,
   findTopic,
   type TopicIdentity,
-} from '@actorlog/stateful-engine/cluster/topics'
-import { lookUpOptions } from '@actorlog/stateful-engine/tools/availability'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
-import { describeGroup, ownerOf, type PartitionOwner } from '@actorlog/stateful-engine/tools/owners'
+} from '@actorlog/stateful-engine/cluster'
 import {
+  describeGroup,
   firstProgress,
+  lookUpOptions,
+  ownerOf,
+  type PartitionOwner,
   readProgresses,
   sumOf,
   unlessForeign,
-} from '@actorlog/stateful-engine/tools/stored-progress'
+  withinLimits,
+} from '@actorlog/stateful-engine/tools'
 import { decodeDeclaration } from '../records/declaration.ts'
 import type { Progress } from '../time/progress.ts'
 

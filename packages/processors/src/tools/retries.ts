@@ -1,8 +1,8 @@
 // Has a processor's dead letter handled again, by sending its record to the input once more. That is refused where
 // it would give a wrong result, in this processor or for another reader of the input.
 import type { Client, RawRecord as RawOutput } from '@actorlog/client'
-import { describeSettings } from '@actorlog/stateful-engine/cluster/own-topics'
-import type { RawRecord } from '@actorlog/stateful-engine/cluster/plain-bytes'
+import type { RawRecord } from '@actorlog/stateful-engine/cluster'
+import { describeSettings } from '@actorlog/stateful-engine/cluster'
 
 const PREFIX = 'dead-letter.'
 

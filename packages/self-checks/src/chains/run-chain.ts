@@ -3,13 +3,19 @@ import { partitionOfKey } from '@actorlog/bytes'
 import { compileScenario } from '@actorlog/chaos/scenario'
 import type { Client } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import { isVisible } from '@actorlog/simulator/library/logs/committed-log'
-import { LogRecorder } from '@actorlog/simulator/library/logs/log-recorder'
-import { type ProcessStage, SimProcess } from '@actorlog/simulator/library/process/sim-process'
-import { type Override, overridesOf, scheduleTurn } from '@actorlog/simulator/library/process/turns'
-import { startSystem } from '@actorlog/simulator/library/workloads/actor-system'
-import { passFor, passUntil } from '@actorlog/simulator/run/time'
-import { SimWorld } from '@actorlog/simulator/world/sim-world'
+import { startSystem } from '@actorlog/simulator/library'
+import {
+  isVisible,
+  LogRecorder,
+  type Override,
+  overridesOf,
+  type ProcessStage,
+  passFor,
+  passUntil,
+  SimProcess,
+  SimWorld,
+  scheduleTurn,
+} from '@actorlog/simulator/world'
 import { type Chain, type ChainRecord, type Host, OUTSIDE, type Value } from './chain.ts'
 import { type Declared, definitionsOf, type StageEvents, topicOf } from './definitions.ts'
 

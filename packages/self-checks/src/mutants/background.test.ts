@@ -1,7 +1,7 @@
 // Background I/O takes time in a simulation, so code that does not wait for a sync is found.
 import { LONG } from '@actorlog/assert/long-tests'
 import { compileScenario } from '@actorlog/chaos/scenario'
-import { SimulationPool } from '@actorlog/simulator/pool/simulation-pool'
+import { SimulationPool } from '@actorlog/simulator/pool'
 import { wholeCatalogue } from '@actorlog/simulator/swarm'
 import t from 'tap'
 

@@ -3,9 +3,9 @@
 import type { Plan } from '@actorlog/chaos/plan'
 import { drawSearchPlan } from '@actorlog/simulator/library'
 import { runInOrder, SimulationPool } from '@actorlog/simulator/pool'
-import type { Verdict } from '@actorlog/simulator/run/verdict'
-import { shrink } from '@actorlog/simulator/shrink/shrink'
-import type { Replay } from '@actorlog/simulator/shrink/shrinking'
+import type { Replay } from '@actorlog/simulator/shrink'
+import { shrink } from '@actorlog/simulator/shrink'
+import type { Verdict } from '@actorlog/simulator/world'
 import type { ControlGroup } from './control-group.ts'
 import type { Mutant } from './mutant.ts'
 

@@ -1,7 +1,7 @@
 // What the tests of the library's planted bugs share. Each bug takes many seconds, so they are in several files.
 import { compileScenario, type Scenario } from '@actorlog/chaos/scenario'
 import { simCatalogue } from '@actorlog/simulator/library'
-import { SimulationPool } from '@actorlog/simulator/pool/simulation-pool'
+import { SimulationPool } from '@actorlog/simulator/pool'
 
 const SEEDS_MAX = 20
 /**

@@ -1,7 +1,7 @@
 // Each checker of share groups finds a planted bug in a run that has no findings without it.
 import { LONG } from '@actorlog/assert/long-tests'
 import { compileScenario } from '@actorlog/chaos/scenario'
-import { SimulationPool } from '@actorlog/simulator/pool/simulation-pool'
+import { SimulationPool } from '@actorlog/simulator/pool'
 import { wholeCatalogue } from '@actorlog/simulator/swarm'
 import t from 'tap'
 

@@ -3,9 +3,8 @@ import { partitionOfId } from '@actorlog/bytes'
 import { OFFSETS_TOPIC, type Plan, type PlannedFault } from '@actorlog/chaos/plan'
 import type { InjectedFault, Waits } from '@actorlog/chaos-run/runner'
 import { Administrator } from '@actorlog/simulator/clients'
-import { FaultInjector } from '@actorlog/simulator/run/fault-injector'
-import { Observer } from '@actorlog/simulator/run/observer'
-import type { SimWorld } from '@actorlog/simulator/world/sim-world'
+import type { SimWorld } from '@actorlog/simulator/world'
+import { FaultInjector, Observer } from '@actorlog/simulator/world'
 import { History } from '@actorlog/simulator-checkers/history'
 
 const HEALTHY_MS = 60_000

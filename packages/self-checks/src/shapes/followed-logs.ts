@@ -7,8 +7,8 @@ import {
   readEndTransactionMarker,
   readRecords,
 } from '@actorlog/records'
-import { eachSegment } from '@actorlog/simulator/witness/written-log'
-import type { SimWorld } from '@actorlog/simulator/world/sim-world'
+import type { SimWorld } from '@actorlog/simulator/world'
+import { eachSegment } from '@actorlog/simulator/world'
 
 /** A batch of records. */
 interface Batch {

@@ -1,9 +1,7 @@
 // The model's requests to Kafka, in the versions and with the retries of kafkajs.
 import { partitionOfKey } from '@actorlog/bytes'
 import type { Api } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
+import { fetchApi, listOffsetsApi, produceApi } from '@actorlog/protocol/client'
 import { BatchBuilder, forEachBatch, readRecords } from '@actorlog/records'
 import { type CallEnd, type ClientParts, produceOf } from '@actorlog/simulator/clients'
 import type { ModelProcess } from './model-process.ts'

@@ -1,14 +1,15 @@
 // The model's member of a classic group. Like kafkajs, it joins again after any error of its group.
 import { type Api, errorCodes } from '@actorlog/protocol'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
+import {
+  heartbeatApi,
+  joinGroupApi,
+  leaveGroupApi,
+  offsetCommitApi,
+  offsetFetchApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import { decodeSubscribedTopics } from '@actorlog/protocol/consumer-protocol'
-import { Coordinator } from '@actorlog/simulator/clients'
-import { placesIn, shareOut, subscriptionTo } from '@actorlog/simulator/clients/assignment'
+import { Coordinator, placesIn, shareOut, subscriptionTo } from '@actorlog/simulator/clients'
 import { type Fetched, ModelClient, REQUEST_MS, RETRY_MS, responseOf } from './model-client.ts'
 import type { ModelProcess } from './model-process.ts'
 import type { Shape } from './shape.ts'

@@ -1,8 +1,8 @@
 // The model of one run: starts the processes of a shape, and counts what really became of their inputs.
 
 import type { ProcessEvents } from '@actorlog/chaos-run/runner'
-import { leaderLogs } from '@actorlog/simulator/application/leader-logs'
-import type { SimWorld } from '@actorlog/simulator/world/sim-world'
+import type { SimWorld } from '@actorlog/simulator/world'
+import { leaderLogs } from '@actorlog/simulator/world'
 import { LibraryService } from './library-service.ts'
 import { ModelBackend } from './model-backend.ts'
 import { type Fetched, ModelClient } from './model-client.ts'

@@ -1,6 +1,5 @@
 // V08: every request is answered: once the cluster is healthy, no client runs into its timeout.
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
+import { joinGroupApi, syncGroupApi } from '@actorlog/protocol/client'
 import type { Operation } from '../history/operation.ts'
 import type { Checker, Evidence } from './checker.ts'
 import { FINDINGS_MAX, type Finding } from './finding.ts'

@@ -8,13 +8,15 @@ export {
   headerOf,
   toJsonLines,
 } from './json-lines.ts'
-export { topicOf } from './life-name.ts'
+export { lifeName, topicOf } from './life-name.ts'
 export type {
   AdminOperation,
   AssignedOperation,
   Call,
+  ClaimOperation,
   CommitOperation,
   CommittedOperation,
+  EpochEndOperation,
   FaultOperation,
   ListOffsetsOperation,
   MetadataOperation,
@@ -22,5 +24,21 @@ export type {
   Outcome,
   PollOperation,
   SendOperation,
+  SettingsOperation,
 } from './operation.ts'
 export { groupOf } from './operation.ts'
+export { isTombstone, keyOf } from './record-key.ts'
+export type {
+  AcknowledgeOperation,
+  AcquiredRecord,
+  AcquireOperation,
+  DeadLetter,
+  DeadLettersOperation,
+  ShareOffsetsOperation,
+} from './share-operations.ts'
+export type {
+  CommittedReadOperation,
+  InitOperation,
+  PlacedValue,
+  TransactionOperation,
+} from './transaction-operations.ts'

@@ -98,3 +98,4 @@ export const invariants: readonly Invariant[] = [
   backgroundWork,
   stableRegion,
 ]
+export type { RereadRegion } from './invariant.ts'

@@ -1,14 +1,16 @@
 // Notes the requests that name a member of a group, and their answers, as they pass between the network and a broker.
 import { type Asked, joined, responseIn } from '@actorlog/fault-effects'
 import { errorCodes } from '@actorlog/protocol'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import {
+  consumerGroupHeartbeatApi,
+  heartbeatApi,
+  joinGroupApi,
+  leaveGroupApi,
+  offsetCommitApi,
+  shareGroupHeartbeatApi,
+  streamsGroupHeartbeatApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import type { ConnectionSpan, MemberRequest } from '@actorlog/simulator-checkers/checkers'
 import type { Kernel } from '../world/kernel.ts'
 

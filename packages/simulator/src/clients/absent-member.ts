@@ -3,10 +3,8 @@
 
 import type { CallEnd, ClientParts, Coordinator } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import { type JoinGroupResponse, joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { ClaimOperation } from '@actorlog/simulator-checkers/history/operation'
+import { heartbeatApi, type JoinGroupResponse, joinGroupApi } from '@actorlog/protocol/client'
+import type { ClaimOperation, History } from '@actorlog/simulator-checkers/history'
 import { endClaim } from './claim-end.ts'
 import {
   type GroupOptions,

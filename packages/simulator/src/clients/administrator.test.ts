@@ -1,7 +1,7 @@
 // How the admin client interprets responses.
 
 import type { Caller, ClientParts } from '@actorlog/chaos/clients'
-import { History } from '@actorlog/simulator-checkers/history/history'
+import { History } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
 import { Administrator } from './administrator.ts'
 

@@ -4,16 +4,17 @@ import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import type { Json } from '@actorlog/chaos/plan'
 import type { AdminRequest } from '@actorlog/chaos/world'
 import { type Api, errorCodes, errorOf } from '@actorlog/protocol'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { deleteTopicsApi } from '@actorlog/protocol/client/20-delete-topics'
-import { alterReplicaLogDirsApi } from '@actorlog/protocol/client/34-alter-replica-log-dirs'
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
-import { electLeadersApi } from '@actorlog/protocol/client/43-elect-leaders'
-import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
-import { alterPartitionReassignmentsApi } from '@actorlog/protocol/client/45-alter-partition-reassignments'
-import { unregisterBrokerApi } from '@actorlog/protocol/client/64-unregister-broker'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { AdminOperation } from '@actorlog/simulator-checkers/history/operation'
+import {
+  alterPartitionReassignmentsApi,
+  alterReplicaLogDirsApi,
+  createPartitionsApi,
+  createTopicsApi,
+  deleteTopicsApi,
+  electLeadersApi,
+  incrementalAlterConfigsApi,
+  unregisterBrokerApi,
+} from '@actorlog/protocol/client'
+import type { AdminOperation, History } from '@actorlog/simulator-checkers/history'
 import { firstErrorOf } from './first-error.ts'
 import { type Asking, PassingChanges } from './passing-changes.ts'
 import { Throttles } from './throttles.ts'

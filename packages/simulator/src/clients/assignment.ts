@@ -1,6 +1,6 @@
 // How the leader of a group assigns partitions: topic by topic, round-robin, to members in the order of their ids.
 
-import type { JoinGroupResponse } from '@actorlog/protocol/client/11-join-group'
+import type { JoinGroupResponse } from '@actorlog/protocol/client'
 import {
   decodeAssignment,
   encodeAssignment,

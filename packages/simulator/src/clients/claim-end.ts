@@ -2,8 +2,7 @@
 
 import type { CallEnd, Coordinator } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { ClaimOperation } from '@actorlog/simulator-checkers/history/operation'
+import type { ClaimOperation, History } from '@actorlog/simulator-checkers/history'
 
 /** Ends the claim; true when it was accepted. The answer may have a different generation than the claim. */
 export function endClaim(

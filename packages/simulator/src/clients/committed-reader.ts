@@ -1,11 +1,9 @@
 // Reads the committed records of a topic and the stable offsets of groups, as an application that wants each once.
 
 import type { ClientParts } from '@actorlog/chaos/clients'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
+import { fetchApi, offsetFetchApi } from '@actorlog/protocol/client'
 import { forEachBatch, RecordBatch, readEndTransactionMarker, readRecords } from '@actorlog/records'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { CommittedReadOperation } from '@actorlog/simulator-checkers/history/transaction-operations'
+import type { CommittedReadOperation, History } from '@actorlog/simulator-checkers/history'
 import { runSteps, type Steps } from './steps.ts'
 import { type Answer, groupOf, TransactionCalls } from './transaction-calls.ts'
 

@@ -6,7 +6,7 @@ import { errorCodes } from '@actorlog/protocol'
 import {
   type ConsumerGroupHeartbeatResponse,
   consumerGroupHeartbeatApi,
-} from '@actorlog/protocol/client/68-consumer-group-heartbeat'
+} from '@actorlog/protocol/client'
 import type { HeartbeatProtocol, HeartbeatResult, HeartbeatSender } from './heartbeat-protocol.ts'
 import type { Place } from './place.ts'
 

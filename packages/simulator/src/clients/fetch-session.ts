@@ -5,7 +5,7 @@
 
 import type { Caller } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import type { FetchRequestInput, FetchResponse } from '@actorlog/protocol/client/01-fetch'
+import type { FetchRequestInput, FetchResponse } from '@actorlog/protocol/client'
 import { byTopic, type Position, placeName } from './place.ts'
 
 /** The first versions with sessions, and with topic ids. */

@@ -3,7 +3,7 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator } from '@actorlog/chaos/clients'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+import type { History } from '@actorlog/simulator-checkers/history'
 import { GroupOffsets } from './group-offsets.ts'
 import { LateClaims } from './late-claims.ts'
 import { Member, type MemberOptions } from './member.ts'

@@ -3,7 +3,7 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator, type CoordinatorOptions } from '@actorlog/chaos/clients'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+import type { History } from '@actorlog/simulator-checkers/history'
 import { GroupOffsets } from './group-offsets.ts'
 import type { GroupOptions } from './member-requests.ts'
 import type { Place } from './place.ts'

@@ -4,13 +4,16 @@
 import type { Coordinator } from '@actorlog/chaos/clients'
 import { type ClientParts, topicAs } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { offsetCommitApi } from '@actorlog/protocol/client/08-offset-commit'
-import { type OffsetFetchResponse, offsetFetchApi } from '@actorlog/protocol/client/09-offset-fetch'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+import {
+  type OffsetFetchResponse,
+  offsetCommitApi,
+  offsetFetchApi,
+} from '@actorlog/protocol/client'
 import type {
   CommitOperation,
   CommittedOperation,
-} from '@actorlog/simulator-checkers/history/operation'
+  History,
+} from '@actorlog/simulator-checkers/history'
 import type { GroupOptions, Identity } from './member-requests.ts'
 import { byTopic, type Place, type Position } from './place.ts'
 

@@ -4,11 +4,11 @@
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator, type CoordinatorOptions } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import type { History } from '@actorlog/simulator-checkers/history/history'
 import type {
   AssignedOperation,
   ClaimOperation,
-} from '@actorlog/simulator-checkers/history/operation'
+  History,
+} from '@actorlog/simulator-checkers/history'
 import { GroupOffsets } from './group-offsets.ts'
 import type { HeartbeatProtocol, HeartbeatResult } from './heartbeat-protocol.ts'
 import type { GroupOptions, Identity } from './member-requests.ts'

@@ -1,7 +1,7 @@
 // What differs between a member of a consumer group and one of a streams group: the form of its heartbeats.
 
 import type { CallEnd } from '@actorlog/chaos/clients'
-import type { ClaimOperation } from '@actorlog/simulator-checkers/history/operation'
+import type { ClaimOperation } from '@actorlog/simulator-checkers/history'
 import type { Place } from './place.ts'
 
 /** A member as it describes itself in a heartbeat. */

@@ -2,12 +2,14 @@
 // never assigned anything, and only its connections and its timeouts decide how long it stays.
 import type { CallEnd, Coordinator } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import {
+  consumerGroupHeartbeatApi,
+  heartbeatApi,
+  joinGroupApi,
+  shareGroupHeartbeatApi,
+  streamsGroupHeartbeatApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
 import { heartbeatOf, type Identity, joinOf, LOST, syncOf } from './member-requests.ts'
 
 /** The four kinds of groups. */

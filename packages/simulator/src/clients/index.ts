@@ -11,6 +11,7 @@ export type {
 } from '@actorlog/chaos/clients'
 export { Connections, type ConnectionsParts, Coordinator, produceOf } from '@actorlog/chaos/clients'
 export { Administrator } from './administrator.ts'
+export { placesIn, shareOut, subscriptionTo } from './assignment.ts'
 export { Producer, type ProducerOptions } from './producer.ts'
 export { Sessions } from './producer-session.ts'
 export { Reader, type ReaderOptions } from './reader.ts'

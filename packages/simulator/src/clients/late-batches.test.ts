@@ -2,9 +2,9 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import type { ProduceRequestInput } from '@actorlog/protocol/client/00-produce'
+import type { ProduceRequestInput } from '@actorlog/protocol/client'
 import { RecordBatch } from '@actorlog/records'
-import { sent } from '@actorlog/simulator-checkers/checkers/fixtures/by-hand'
+import { sent } from '@actorlog/simulator-checkers/testing'
 import t from 'tap'
 import { LateBatches } from './late-batches.ts'
 

@@ -10,8 +10,8 @@ import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import { produceOf, SURELY_NOT } from '@actorlog/chaos/clients'
 import { pick } from '@actorlog/chaos/plan'
 import { errorCodes } from '@actorlog/protocol'
-import { type ProduceResponse, produceApi } from '@actorlog/protocol/client/00-produce'
-import type { SendOperation } from '@actorlog/simulator-checkers/history/operation'
+import { type ProduceResponse, produceApi } from '@actorlog/protocol/client'
+import type { SendOperation } from '@actorlog/simulator-checkers/history'
 import { type BatchIdentity, type BatchOptions, batchOf } from './producer-values.ts'
 
 /** The share of acknowledged batches that are sent again. */

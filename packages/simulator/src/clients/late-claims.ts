@@ -3,10 +3,8 @@
 
 import type { ClientParts, Coordinator } from '@actorlog/chaos/clients'
 import type { Api } from '@actorlog/protocol'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { ClaimOperation } from '@actorlog/simulator-checkers/history/operation'
+import { heartbeatApi, syncGroupApi } from '@actorlog/protocol/client'
+import type { ClaimOperation, History } from '@actorlog/simulator-checkers/history'
 import { endClaim } from './claim-end.ts'
 import { type GroupOptions, heartbeatOf, type Identity, syncOf } from './member-requests.ts'
 

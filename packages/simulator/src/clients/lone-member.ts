@@ -6,12 +6,15 @@
 import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator, type CoordinatorOptions } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import { type JoinGroupResponse, joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import { deleteGroupsApi } from '@actorlog/protocol/client/42-delete-groups'
-import { offsetDeleteApi } from '@actorlog/protocol/client/47-offset-delete'
-import { History } from '@actorlog/simulator-checkers/history/history'
+import {
+  deleteGroupsApi,
+  heartbeatApi,
+  type JoinGroupResponse,
+  joinGroupApi,
+  offsetDeleteApi,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
+import { History } from '@actorlog/simulator-checkers/history'
 import { GroupOffsets } from './group-offsets.ts'
 import {
   type GroupOptions,

@@ -1,8 +1,10 @@
 // The requests of a group's member to its coordinator, in every version that brokers support.
 import { errorCodes } from '@actorlog/protocol'
-import type { JoinGroupRequestInput } from '@actorlog/protocol/client/11-join-group'
-import type { HeartbeatRequestInput } from '@actorlog/protocol/client/12-heartbeat'
-import type { SyncGroupRequestInput } from '@actorlog/protocol/client/14-sync-group'
+import type {
+  HeartbeatRequestInput,
+  JoinGroupRequestInput,
+  SyncGroupRequestInput,
+} from '@actorlog/protocol/client'
 import { subscriptionTo } from './assignment.ts'
 
 /** The group, and the workload that uses it. */

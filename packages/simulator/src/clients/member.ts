@@ -6,12 +6,15 @@
 
 import type { CallEnd, ClientParts, Coordinator } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { type JoinGroupResponse, joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { heartbeatApi } from '@actorlog/protocol/client/12-heartbeat'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { type SyncGroupResponse, syncGroupApi } from '@actorlog/protocol/client/14-sync-group'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { AssignedOperation } from '@actorlog/simulator-checkers/history/operation'
+import {
+  heartbeatApi,
+  type JoinGroupResponse,
+  joinGroupApi,
+  leaveGroupApi,
+  type SyncGroupResponse,
+  syncGroupApi,
+} from '@actorlog/protocol/client'
+import type { AssignedOperation, History } from '@actorlog/simulator-checkers/history'
 import { placesIn, shareOut } from './assignment.ts'
 import { heartbeatOf, type Identity, joinOf, LOST, syncOf } from './member-requests.ts'
 import type { Place } from './place.ts'

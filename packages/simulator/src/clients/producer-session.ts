@@ -4,7 +4,7 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { initProducerIdApi } from '@actorlog/protocol/client'
 
 /** One identity. */
 export interface Session {

@@ -1,6 +1,6 @@
 // Records are recognized with either timestamp type, and changes to them are detected.
 import { BatchBuilder, RecordBatch, RecordCursor } from '@actorlog/records'
-import { isTombstone } from '@actorlog/simulator-checkers/history/record-key'
+import { isTombstone } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
 import { batchOf, valuesOf } from './producer-values.ts'
 

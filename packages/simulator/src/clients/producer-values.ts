@@ -13,7 +13,7 @@ import {
   type RecordHeader,
   stepBatch,
 } from '@actorlog/records'
-import { isTombstone, keyOf } from '@actorlog/simulator-checkers/history/record-key'
+import { isTombstone, keyOf } from '@actorlog/simulator-checkers/history'
 
 const SEPARATOR = 124
 const PADDING = 120

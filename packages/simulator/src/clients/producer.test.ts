@@ -2,8 +2,8 @@
 
 import type { CallEnd, Caller, ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes } from '@actorlog/protocol'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { History } from '@actorlog/simulator-checkers/history/history'
+import { initProducerIdApi } from '@actorlog/protocol/client'
+import { History } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
 import { Producer, type ProducerOptions } from './producer.ts'
 

@@ -7,9 +7,8 @@ import {
   type FetchResponse,
   type FetchResponsePartitionData,
   fetchApi,
-} from '@actorlog/protocol/client/01-fetch'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { PollOperation } from '@actorlog/simulator-checkers/history/operation'
+} from '@actorlog/protocol/client'
+import type { History, PollOperation } from '@actorlog/simulator-checkers/history'
 import { type Appetite, BITES, type Bites } from './appetite.ts'
 import { FetchSession } from './fetch-session.ts'
 import { type Position, placeName } from './place.ts'

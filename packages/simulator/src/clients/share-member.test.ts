@@ -1,6 +1,6 @@
 // What a member of a share group acknowledges, whatever its metadata says by then.
-import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
-import { History } from '@actorlog/simulator-checkers/history/history'
+import { shareAcknowledgeApi } from '@actorlog/protocol/client'
+import { History } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
 import { manualClient } from './manual-client.test.kit.ts'
 import { ShareMember } from './share-member.ts'

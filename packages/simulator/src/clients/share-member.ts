@@ -5,18 +5,18 @@ import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator, type CoordinatorOptions } from '@actorlog/chaos/clients'
 import type { Random } from '@actorlog/io-interfaces'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
 import {
   type ShareFetchResponsePartitionData,
+  shareAcknowledgeApi,
   shareFetchApi,
-} from '@actorlog/protocol/client/78-share-fetch'
-import { shareAcknowledgeApi } from '@actorlog/protocol/client/79-share-acknowledge'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+  shareGroupHeartbeatApi,
+} from '@actorlog/protocol/client'
 import type {
   AcknowledgeOperation,
   AcquiredRecord,
   AcquireOperation,
-} from '@actorlog/simulator-checkers/history/share-operations'
+  History,
+} from '@actorlog/simulator-checkers/history'
 import { type Place, placeName } from './place.ts'
 import { valuesOf } from './producer-values.ts'
 

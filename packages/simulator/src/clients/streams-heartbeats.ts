@@ -7,7 +7,7 @@ import {
   type StreamsGroupHeartbeatRequestTaskIds,
   type StreamsGroupHeartbeatRequestTopology,
   streamsGroupHeartbeatApi,
-} from '@actorlog/protocol/client/88-streams-group-heartbeat'
+} from '@actorlog/protocol/client'
 import type { HeartbeatProtocol, HeartbeatResult, HeartbeatSender } from './heartbeat-protocol.ts'
 import { byTopic, type Place } from './place.ts'
 

@@ -2,7 +2,7 @@
 // they might never catch up.
 
 import type { AdminRequest } from '@actorlog/chaos/world'
-import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
+import { incrementalAlterConfigsApi } from '@actorlog/protocol/client'
 import type { Administrator } from './administrator.ts'
 import type { Asking, PassingChanges } from './passing-changes.ts'
 

@@ -3,7 +3,7 @@
 import type { CallEnd, ClientParts } from '@actorlog/chaos/clients'
 import { Coordinator } from '@actorlog/chaos/clients'
 import { type Api, errorCodes, errorOf } from '@actorlog/protocol'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
+import { initProducerIdApi } from '@actorlog/protocol/client'
 import { type Steps, waitFor } from './steps.ts'
 
 const REQUEST_MS = 5_000

@@ -1,6 +1,6 @@
 // Clients of transactions that are closed while they wait leave no operation open, which V08 would take for unanswered.
 
-import { History } from '@actorlog/simulator-checkers/history/history'
+import { History } from '@actorlog/simulator-checkers/history'
 import t from 'tap'
 import { CommittedReader } from './committed-reader.ts'
 import { manualClient } from './manual-client.test.kit.ts'

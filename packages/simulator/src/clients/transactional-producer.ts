@@ -2,18 +2,20 @@
 // accident: it abandons transactions, goes on after it was fenced, and sends a record after the end.
 
 import type { ClientParts } from '@actorlog/chaos/clients'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { addOffsetsToTxnApi } from '@actorlog/protocol/client/25-add-offsets-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
-import { txnOffsetCommitApi } from '@actorlog/protocol/client/28-txn-offset-commit'
+import {
+  addOffsetsToTxnApi,
+  addPartitionsToTxnApi,
+  endTxnApi,
+  produceApi,
+  txnOffsetCommitApi,
+} from '@actorlog/protocol/client'
 import { BatchBuilder } from '@actorlog/records'
-import type { History } from '@actorlog/simulator-checkers/history/history'
 import type {
+  History,
   InitOperation,
   PlacedValue,
   TransactionOperation,
-} from '@actorlog/simulator-checkers/history/transaction-operations'
+} from '@actorlog/simulator-checkers/history'
 import { runSteps, type Steps } from './steps.ts'
 import { groupOf, TransactionCalls } from './transaction-calls.ts'
 

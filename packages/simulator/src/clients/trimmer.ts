@@ -2,9 +2,8 @@
 
 import type { ClientParts } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { deleteRecordsApi } from '@actorlog/protocol/client/21-delete-records'
-import type { History } from '@actorlog/simulator-checkers/history/history'
-import type { AdminOperation } from '@actorlog/simulator-checkers/history/operation'
+import { deleteRecordsApi } from '@actorlog/protocol/client'
+import type { AdminOperation, History } from '@actorlog/simulator-checkers/history'
 
 const REQUEST_MS = 5_000
 /** The timeout within the request. */

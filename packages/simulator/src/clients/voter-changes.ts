@@ -4,13 +4,13 @@
 import type { ClientParts } from '@actorlog/chaos/clients'
 import type { AdminRequest } from '@actorlog/chaos/world'
 import {
+  addRaftVoterApi,
   type DescribeQuorumResponseListener,
   type DescribeQuorumResponseNode,
   type DescribeQuorumResponseReplicaState,
   describeQuorumApi,
-} from '@actorlog/protocol/client/55-describe-quorum'
-import { addRaftVoterApi } from '@actorlog/protocol/client/80-add-raft-voter'
-import { removeRaftVoterApi } from '@actorlog/protocol/client/81-remove-raft-voter'
+  removeRaftVoterApi,
+} from '@actorlog/protocol/client'
 import type { Administrator } from './administrator.ts'
 
 const REQUEST_MS = 5_000

@@ -5,16 +5,18 @@ import type { ClientParts } from '@actorlog/chaos/clients'
 import { allTopics, partitionsIn } from '@actorlog/chaos/clients'
 import type { Random } from '@actorlog/io-interfaces'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import { metadataApi } from '@actorlog/protocol/client/03-metadata'
-import { offsetForLeaderEpochApi } from '@actorlog/protocol/client/23-offset-for-leader-epoch'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+import {
+  fetchApi,
+  listOffsetsApi,
+  metadataApi,
+  offsetForLeaderEpochApi,
+} from '@actorlog/protocol/client'
 import type {
   EpochEndOperation,
+  History,
   ListOffsetsOperation,
   MetadataOperation,
-} from '@actorlog/simulator-checkers/history/operation'
+} from '@actorlog/simulator-checkers/history'
 import { type Place, placeName } from './place.ts'
 
 const REQUEST_MS = 5_000

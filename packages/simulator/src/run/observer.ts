@@ -6,12 +6,10 @@ import { type Api, errorCodes } from '@actorlog/protocol'
 import {
   type CreateTopicsRequestInput,
   createTopicsApi,
-} from '@actorlog/protocol/client/19-create-topics'
-import {
   type DescribeQuorumRequestInput,
   describeQuorumApi,
-} from '@actorlog/protocol/client/55-describe-quorum'
-import { updateFeaturesApi } from '@actorlog/protocol/client/57-update-features'
+  updateFeaturesApi,
+} from '@actorlog/protocol/client'
 import type { CallEnd, ClientParts } from '../clients/index.ts'
 import type { SimView } from '../world/sim-view.ts'
 

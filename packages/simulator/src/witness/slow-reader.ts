@@ -1,7 +1,7 @@
 // Holds the newest regions that a broker has sent, as a client would that has stopped reading, and reads them again
 // from time to time. So a run tries long delays too, without a client waiting for them.
 import type { FileRegion } from '@actorlog/io-interfaces'
-import type { RereadRegion } from '@actorlog/simulator-checkers/invariants/invariant'
+import type { RereadRegion } from '@actorlog/simulator-checkers/invariants'
 import { LogRegion } from '@actorlog/storage'
 import type { DiskPart } from '../world/parts.ts'
 

@@ -4,11 +4,13 @@
 import type { Dialect } from '@actorlog/chaos/clients'
 import type { JsonFields } from '@actorlog/chaos/plan'
 import type { AdminRequest } from '@actorlog/chaos/world'
-import { describeGroupsApi } from '@actorlog/protocol/client/15-describe-groups'
-import { listGroupsApi } from '@actorlog/protocol/client/16-list-groups'
-import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
-import { describeClusterApi } from '@actorlog/protocol/client/60-describe-cluster'
-import { describeTopicPartitionsApi } from '@actorlog/protocol/client/75-describe-topic-partitions'
+import {
+  describeClusterApi,
+  describeConfigsApi,
+  describeGroupsApi,
+  describeTopicPartitionsApi,
+  listGroupsApi,
+} from '@actorlog/protocol/client'
 import { Administrator } from '../clients/administrator.ts'
 import { Lives } from '../clients/lives.ts'
 import { DIALECTS } from './choices.ts'

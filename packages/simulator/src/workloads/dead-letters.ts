@@ -5,14 +5,13 @@ import { readUtf8 } from '@actorlog/bytes'
 import type { ClientParts } from '@actorlog/chaos/clients'
 import type { TopicPlan } from '@actorlog/chaos/plan'
 import { errorCodes } from '@actorlog/protocol'
-import { createTopicsApi } from '@actorlog/protocol/client/19-create-topics'
-import { describeConfigsApi } from '@actorlog/protocol/client/32-describe-configs'
-import { incrementalAlterConfigsApi } from '@actorlog/protocol/client/44-incremental-alter-configs'
+import {
+  createTopicsApi,
+  describeConfigsApi,
+  incrementalAlterConfigsApi,
+} from '@actorlog/protocol/client'
 import { forEachBatch, RecordBatch, readRecords } from '@actorlog/records'
-import type {
-  DeadLetter,
-  DeadLettersOperation,
-} from '@actorlog/simulator-checkers/history/share-operations'
+import type { DeadLetter, DeadLettersOperation } from '@actorlog/simulator-checkers/history'
 import { type DecodeRecords, readTopics } from './read-all.ts'
 import { SHARE_GROUP_CALLS, type ShareGroupParams, shareGroup } from './share-group.ts'
 import type { RunningWorkload, Stage, WorkloadKind } from './workload.ts'

@@ -17,10 +17,8 @@ import type { AnyWorkloadKind } from './workload.ts'
 export { readAll } from './read-all.ts'
 export type {
   AnyWorkloadKind,
-  ReadAll,
   RunningWorkload,
   Stage,
-  WorkloadKind,
 } from './workload.ts'
 
 /** All kinds. */

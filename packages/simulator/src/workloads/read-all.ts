@@ -3,9 +3,8 @@
 import type { ClientParts } from '@actorlog/chaos/clients'
 import type { TopicPlan } from '@actorlog/chaos/plan'
 import { errorCodes } from '@actorlog/protocol'
-import { fetchApi } from '@actorlog/protocol/client/01-fetch'
-import { listOffsetsApi } from '@actorlog/protocol/client/02-list-offsets'
-import type { FinalRead } from '@actorlog/simulator-checkers/checkers/checker'
+import { fetchApi, listOffsetsApi } from '@actorlog/protocol/client'
+import type { FinalRead } from '@actorlog/simulator-checkers/checkers'
 import { type ReadValues, valuesOf } from '../clients/producer-values.ts'
 import type { ReadAll, Stage } from './workload.ts'
 

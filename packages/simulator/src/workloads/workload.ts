@@ -6,8 +6,8 @@ import type { JsonFields, TopicPlan, WorkloadPlan } from '@actorlog/chaos/plan'
 import type { WorkloadDescription } from '@actorlog/chaos/scenario'
 import type { Removal } from '@actorlog/chaos/world'
 import type { Random } from '@actorlog/io-interfaces'
-import type { FinalRead } from '@actorlog/simulator-checkers/checkers/checker'
-import type { History } from '@actorlog/simulator-checkers/history/history'
+import type { FinalRead } from '@actorlog/simulator-checkers/checkers'
+import type { History } from '@actorlog/simulator-checkers/history'
 
 /** The environment of a workload. */
 export interface Stage {

@@ -12,7 +12,7 @@ import {
   type World,
 } from '@actorlog/chaos/world'
 import type { Address, Clock, Random } from '@actorlog/io-interfaces'
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+import { wrapSources } from '@actorlog/io-node/sources'
 import { type Delivery, SimulatedSystem } from '@actorlog/runtime'
 import type { Finding } from '@actorlog/simulator-checkers/checkers'
 import { invariants } from '@actorlog/simulator-checkers/invariants'

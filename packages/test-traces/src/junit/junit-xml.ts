@@ -1,7 +1,7 @@
 // Parses JUnit XML into names, results and times. Messages and output are not kept: they may have values and secrets.
 import { StringDecoder } from 'node:string_decoder'
 import type { TraceTest } from '@actorlog/console'
-import { count } from '@actorlog/user-io/text/plural'
+import { count } from '@actorlog/user-io/text'
 import { SAXParser } from 'sax'
 import { shortName, TESTS_MAX, type XmlName } from '../spans/run-test.ts'
 

@@ -1,6 +1,6 @@
 // Which facts and events the failed tests get.
 
-import { sumOfOutcomes } from '@actorlog/cluster-history/facts/outcome'
+import { sumOfOutcomes } from '@actorlog/cluster-history/facts'
 import t from 'tap'
 import { failedTestLines } from './failed-test-lines.ts'
 

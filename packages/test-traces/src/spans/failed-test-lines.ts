@@ -1,20 +1,24 @@
 // The facts and events of the failed tests, as `exec` prints them.
 
-import { sum } from '@actorlog/cluster-history/facts/fact'
 import {
+  factLines,
+  incompleteLines,
   type Outcome,
   rankOf,
+  sum,
   sumOfOutcomes,
   type TimedFact,
-} from '@actorlog/cluster-history/facts/outcome'
-import { factLines, incompleteLines } from '@actorlog/cluster-history/facts/outcome-text'
-import { namesOf, namesOfFact } from '@actorlog/cluster-history/history/history-filter'
-import { historyLines, type ShownHistory } from '@actorlog/cluster-history/history/history-text'
+} from '@actorlog/cluster-history/facts'
+import {
+  historyLines,
+  namesOf,
+  namesOfFact,
+  type ShownHistory,
+} from '@actorlog/cluster-history/history'
 import { isWithin, type TimeSpan } from '@actorlog/console/history-filter'
 import { secondsAfter } from '@actorlog/console/seconds'
 import { factsOfSpan } from '@actorlog/console/trace-choices'
-import { plural, someOf } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { plural, printable, someOf } from '@actorlog/user-io/text'
 import type { RunTest } from './run-test.ts'
 
 const PARTS_MAX = 5

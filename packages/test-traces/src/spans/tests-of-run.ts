@@ -1,6 +1,6 @@
 // Chooses the tests of a failed command from its two sources.
 import type { TimeSpan } from '@actorlog/console/history-filter'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
 import { withReportedSpans } from './matched-tests.ts'
 import { reportedTests } from './reported-tests.ts'
 import type { RunTest } from './run-test.ts'

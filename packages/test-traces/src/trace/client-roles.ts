@@ -1,6 +1,6 @@
 // Tells the clients apart that share an id, such as their library's default, by what they do and for which group.
 import type { HistoryEvent } from '@actorlog/broker'
-import { groupBy, keyOf } from '@actorlog/cluster-history/facts/fact'
+import { groupBy, keyOf } from '@actorlog/cluster-history/facts'
 
 const ADMIN_KINDS: ReadonlySet<HistoryEvent['kind']> = new Set([
   'topic-deleted',

@@ -1,8 +1,8 @@
 // Says which events show a fact. The page looks them up, so that a trace with many facts stays small.
 
 import { closingCauseOf, type HistoryEvent, type HistoryEventOf } from '@actorlog/broker'
-import { groupBy, keyOf } from '@actorlog/cluster-history/facts/fact'
-import type { TimedFact } from '@actorlog/cluster-history/facts/outcome'
+import type { TimedFact } from '@actorlog/cluster-history/facts'
+import { groupBy, keyOf } from '@actorlog/cluster-history/facts'
 import type { EventPattern } from '@actorlog/console'
 
 /** The same pattern, with kinds that the history has. */

@@ -1,6 +1,6 @@
 // Which events a fact selects, which role a client has, and what a filter matches, from the data of a trace.
 import type { HistoryEvent } from '@actorlog/broker'
-import { sumOfOutcomes, type TimedFact } from '@actorlog/cluster-history/facts/outcome'
+import { sumOfOutcomes, type TimedFact } from '@actorlog/cluster-history/facts'
 import { factsOfSpan, isOfFact, partsMatch } from '@actorlog/console/trace-choices'
 import t from 'tap'
 import { traceView } from './trace-view.ts'

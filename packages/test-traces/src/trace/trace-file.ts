@@ -3,8 +3,8 @@ import { randomBytes } from 'node:crypto'
 import { chmodSync, mkdirSync, readdirSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, join, resolve, sep } from 'node:path'
 import { makePrivateFolder } from '@actorlog/io-node'
+import type { Warn } from '@actorlog/user-io'
 import { traceFolder } from '@actorlog/user-io/state-folder'
-import type { Warn } from '@actorlog/user-io/warn'
 
 const TRACES_KEPT = 10
 const OWNER_ONLY = 0o600

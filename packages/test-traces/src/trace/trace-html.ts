@@ -1,7 +1,7 @@
 // A trace as one HTML document: its JSON, and the page that shows it.
 import { createHash } from 'node:crypto'
 import type { TraceView } from '@actorlog/console'
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 
 export async function traceHtml(trace: TraceView): Promise<string> {
   const { script, style } = (await import('@actorlog/console/files')).tracePage

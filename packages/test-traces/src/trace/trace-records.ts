@@ -1,17 +1,14 @@
 // Reads the keys and values for `exec --trace-records`, from a cluster that is about to end.
 import type { Cluster as Brokers, HistoryEventOf } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { groupBy, sum } from '@actorlog/cluster-history/facts/fact'
-import { EXEC_CLIENT_ID } from '@actorlog/cluster-history/facts/own-clients'
+import { EXEC_CLIENT_ID, groupBy, sum } from '@actorlog/cluster-history/facts'
 import type { Bytes, DecodedView, RecordView, TraceRecord } from '@actorlog/console'
-import { PARTITION_BYTES } from '@actorlog/http-api/console/page-limits'
-import { findTopic } from '@actorlog/http-api/console/topic-id'
-import { sizeOf, TopicRead } from '@actorlog/http-api/console/topic-read'
-import { type OwnClient, ownConnection } from '@actorlog/listeners/own-client'
-import { whole } from '@actorlog/operations/records/read-records'
-import type { RawConsumedRecord } from '@actorlog/operations/records/record-line'
+import { findTopic, PARTITION_BYTES, sizeOf, TopicRead } from '@actorlog/http-api/console'
+import { type OwnClient, ownConnection } from '@actorlog/listeners/clients'
+import type { RawConsumedRecord } from '@actorlog/operations/records'
+import { whole } from '@actorlog/operations/records'
 import type { RegistryConnection } from '@actorlog/schema-registry/client'
-import { someOf } from '@actorlog/user-io/text/plural'
+import { someOf } from '@actorlog/user-io/text'
 import { type KeptRecords, RECORDS_MAX } from './kept-records.ts'
 
 /** Of a key or a value. A multiple of four, so that it cuts base64 between bytes. */

@@ -1,18 +1,23 @@
 // Decides what a trace holds. The command's words, variables and output never get here, since they may have secrets.
 
-import { largest } from '@actorlog/cluster-history/facts/fact'
-import { type Outcome, rankOf, type TimedFact } from '@actorlog/cluster-history/facts/outcome'
-import { factMessage, incompleteLines } from '@actorlog/cluster-history/facts/outcome-text'
-import { namesOf, namesOfFact } from '@actorlog/cluster-history/history/history-filter'
-import { historyRows } from '@actorlog/cluster-history/history/history-rows'
+import {
+  factMessage,
+  incompleteLines,
+  largest,
+  type Outcome,
+  rankOf,
+  type TimedFact,
+} from '@actorlog/cluster-history/facts'
 import {
   containerSuffixes,
+  historyRows,
+  namesOf,
+  namesOfFact,
   type ShownHistory,
-} from '@actorlog/cluster-history/history/history-text'
+} from '@actorlog/cluster-history/history'
 import type { EventPattern, TraceEvent, TraceFact, TraceTest, TraceView } from '@actorlog/console'
 import type { EventNames } from '@actorlog/console/history-filter'
-import { count, plural } from '@actorlog/user-io/text/plural'
-import { printable } from '@actorlog/user-io/text/printable'
+import { count, plural, printable } from '@actorlog/user-io/text'
 import { version } from '@actorlog/user-io/version'
 import { clientRoles } from './client-roles.ts'
 import { detailOf, factPatterns } from './fact-events.ts'

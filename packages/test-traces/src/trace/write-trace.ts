@@ -1,6 +1,7 @@
 // Writes the trace of a failed command.
-import { systemErrorText } from '@actorlog/user-io/text/system-error'
-import type { Warn } from '@actorlog/user-io/warn'
+
+import type { Warn } from '@actorlog/user-io'
+import { systemErrorText } from '@actorlog/user-io/text'
 import { type KeptRecords, sumOfRecords } from './kept-records.ts'
 import { writeTraceFile } from './trace-file.ts'
 import { traceHtml } from './trace-html.ts'

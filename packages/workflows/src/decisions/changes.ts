@@ -1,8 +1,9 @@
 // The effects of one message to a run, as data. Reads see the store with these changes. Pure.
-import type { Store } from '@actorlog/stateful-engine/engine/program/program'
-import { labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import type { Kind } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+
+import type { Kind } from '@actorlog/stateful-engine/messages'
+import { labelOf } from '@actorlog/stateful-engine/messages'
+import type { Store } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { StepWork } from '../function/calls.ts'
 import type { Mistake } from '../function/unread.ts'
 import type { WorkflowSettings } from '../settings.ts'

@@ -1,6 +1,6 @@
 // The messages between a run and its children, its parents, and the other runs that it calls. Pure.
 import { ActorError, codeOf, unpackThrown } from '@actorlog/runtime/actors'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 import { type Call, describeCall, keyOf, targetOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
 import { recordOf, sentValueOf } from '../replay/differences.ts'

@@ -2,7 +2,7 @@
 //
 //   small ──half of a limit──▶ warned ──a limit──▶ full (the function gets an error) ──the reserve──▶ the run fails
 import { ActorError } from '@actorlog/runtime/actors'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import { type Call, describeCall } from '../function/calls.ts'
 import type { Delivery } from '../function/execution.ts'
 import { ENTRIES_MAX, JOURNAL_BYTES_MAX, LIMITS, RESERVE } from '../store/limits.ts'

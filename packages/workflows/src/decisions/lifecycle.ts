@@ -8,7 +8,7 @@
 // With `startOn`, a signal also leads from `notStarted` and from each end to a new run, unless the run `awaitsRetry`.
 
 import { codeOf, invalid, messageOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
+import { summaryOf, summaryWithCauses } from '@actorlog/stateful-engine/messages'
 import { keyOf } from '../function/calls.ts'
 import type { End } from '../function/execution.ts'
 import type { RunMessage } from '../store/kind.ts'

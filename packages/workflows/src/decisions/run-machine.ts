@@ -9,7 +9,7 @@
 //      └──the function ends, and nothing goes on beside it──▶ ending ──no uncancellable step is left──▶ over
 
 import { unpackThrown } from '@actorlog/runtime/actors'
-import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
+import { summaryWithCauses } from '@actorlog/stateful-engine/messages'
 import {
   type Call,
   callId,

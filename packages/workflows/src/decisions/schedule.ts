@@ -1,11 +1,11 @@
 // The option `schedule`. It is an entity of the workflow's kind with a repeating timer, and the parent of the runs that
 // it starts, so it learns when each has ended. Pure.
 
-import { firstDelayMs, type Repetition, repetitionOf } from '@actorlog/entities/store/ticks'
+import { firstDelayMs, type Repetition, repetitionOf } from '@actorlog/entities/extension'
 import { invalid } from '@actorlog/runtime/actors'
-import { checkObject } from '@actorlog/stateful-engine/handlers/retry'
-import type { TimerSchedule } from '@actorlog/stateful-engine/handlers/timers'
-import { storedValue } from '@actorlog/stateful-engine/messages/workflow-tells'
+import type { TimerSchedule } from '@actorlog/stateful-engine/handlers'
+import { checkObject } from '@actorlog/stateful-engine/handlers'
+import { storedValue } from '@actorlog/stateful-engine/messages'
 import { copyOf, keyOf } from '../function/calls.ts'
 import type { Outcome, Parent, RunState } from '../store/records.ts'
 import type { Changes } from './changes.ts'

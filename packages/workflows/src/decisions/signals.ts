@@ -1,8 +1,7 @@
 // The signals and asks that a run has stored, and the answers to the asks. Pure.
 import { ActorError, invalid, isRefusal, messageOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { summaryOf } from '@actorlog/stateful-engine/messages'
+import { canonicalHash, encodeValue } from '@actorlog/stateful-engine/state'
 import { signalsOf } from '../function/calls.ts'
 import type { Delivery, Report } from '../function/execution.ts'
 import { handledOf } from '../replay/differences.ts'

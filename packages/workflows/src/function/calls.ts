@@ -5,15 +5,17 @@ import type { Duration } from '@actorlog/client'
 import { DATE_OR_INSTANT, type DateOrInstant, epochMsOf } from '@actorlog/io-interfaces'
 import { printable } from '@actorlog/io-node/inspect-values'
 import { delayOf, invalid, millisOf } from '@actorlog/runtime/actors'
-import { checkObject, type Retry, retryOf } from '@actorlog/stateful-engine/handlers/retry'
-import { checkName, ID_BYTES_MAX, NAME_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
+import { checkObject, type Retry, retryOf } from '@actorlog/stateful-engine/handlers'
 import {
+  checkName,
   checkRun,
+  ID_BYTES_MAX,
+  NAME_BYTES_MAX,
   storedValue,
   toldWorkflowOf,
   type WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+} from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type {
   ReceiveOptions,
   WorkflowContext,

@@ -1,6 +1,6 @@
 // Lets a replay change what a function reads that differs each time: the monotonic clocks in a run without
 // `hasStrictRules`, and in a run without `rules` also `Date` and `Math.random`.
-import type { Reading } from '@actorlog/io-node/sources/current'
+import type { Reading } from '@actorlog/io-node/sources'
 
 /** 37 days and 13.3 hours, so that the day, the hour and the minute all differ. */
 const SHIFT_MS = 3_244_687_000

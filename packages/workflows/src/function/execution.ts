@@ -1,9 +1,8 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
-import { timedUuid } from '@actorlog/io-node/sources/chance'
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+import { timedUuid, wrapSources } from '@actorlog/io-node/sources'
 import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
-import { storedValue } from '@actorlog/stateful-engine/messages/workflow-tells'
+import { storedValue } from '@actorlog/stateful-engine/messages'
 import type { WorkflowSettings } from '../settings.ts'
 import { CALLS_MAX, LIMITS } from '../store/limits.ts'
 import { type Draws, type Entry, type Outcome, thrownOutcome, unwrap } from '../store/records.ts'

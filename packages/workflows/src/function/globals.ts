@@ -1,7 +1,7 @@
 // Gives a workflow's function its own time and chance. Only the asynchronous context tells the function from other
 // code, which gets the real values.
-import type { ReplayedSources } from '@actorlog/io-node/sources/current'
-import { replacingSources } from '@actorlog/io-node/sources/swapped'
+import type { ReplayedSources } from '@actorlog/io-node/sources'
+import { replacingSources } from '@actorlog/io-node/sources'
 import { currentRaces } from './waits.ts'
 
 const SOURCES: ReplayedSources = {

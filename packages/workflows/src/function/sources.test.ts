@@ -2,7 +2,7 @@
 import crypto, { getRandomValues, randomBytes, randomUUIDv7 } from 'node:crypto'
 import { promisify } from 'node:util'
 import { nodeClock } from '@actorlog/io-node'
-import { holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
+import { holdReasonOf } from '@actorlog/stateful-engine/handlers'
 import t, { containing } from 'tap'
 import { monotonicClocks, wallClocks } from '../fixtures/clocks.ts'
 import { type Run, type StoredRun, storedRun } from '../fixtures/stored-run.ts'

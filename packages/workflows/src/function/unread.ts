@@ -1,6 +1,6 @@
 // Finds the signals and errors that a function was given, and has not looked at. Pure.
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
+import { summaryOf } from '@actorlog/stateful-engine/messages'
 import type { Entry, Outcome } from '../store/records.ts'
 import { type Call, describeCall, signalsOf } from './calls.ts'
 import type { Races, Waits } from './waits.ts'

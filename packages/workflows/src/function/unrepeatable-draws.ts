@@ -1,5 +1,5 @@
 // Holds a run whose function has drawn random bytes or numbers that a replay would not get again.
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
+import { holdError } from '@actorlog/stateful-engine/handlers'
 import type { WorkflowSettings } from '../settings.ts'
 
 /** Beyond so many runs of one definition, the oldest is forgotten. */

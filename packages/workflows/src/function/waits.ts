@@ -3,8 +3,8 @@
 // The promises of its calls settle in the same order as native ones, and report each `await` and `then`. While the
 // function runs, `Promise.race` and its three siblings report their arguments, and wait for them until they settle.
 import { AsyncLocalStorage } from 'node:async_hooks'
-import type { Reading } from '@actorlog/io-node/sources/current'
-import { overriding } from '@actorlog/io-node/sources/overrides'
+import type { Reading } from '@actorlog/io-node/sources'
+import { overriding } from '@actorlog/io-node/sources'
 
 type Callback<Value, Result> = ((value: Value) => Result | PromiseLike<Result>) | null | undefined
 type Combinator = (this: unknown, inputs: Iterable<unknown>) => Promise<unknown>

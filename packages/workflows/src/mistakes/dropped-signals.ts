@@ -1,6 +1,6 @@
 // Finds signals that a handler has only put into a variable, which `continueAsNew` then leaves behind. A function's
 // variables cannot be seen, so it is replayed without those signals: if it goes the same way, they have had no effect.
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import type { Changes } from '../decisions/changes.ts'
 import { callId, describeCall, isMet, usesVariables } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'

@@ -1,11 +1,11 @@
 // Takes the differences that a person accepts before they have held a run (`tools/accept.ts`).
 
-import type { ExtensionHost } from '@actorlog/entities/handler/extension'
-import { stateKey } from '@actorlog/entities/store/records'
+import type { ExtensionHost } from '@actorlog/entities/extension'
+import { stateKey } from '@actorlog/entities/extension'
 import { ActorError } from '@actorlog/runtime/actors'
-import { simulatedStartOf } from '@actorlog/stateful-engine/cluster/thread-client'
-import { type Acceptance, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import { simulatedStartOf } from '@actorlog/stateful-engine/cluster'
+import { type Acceptance, labelOf } from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { RunInput } from '../decisions/changes.ts'
 import { withLaterKeys, withOwnKeys } from '../replay/acceptance.ts'
 import type { WorkflowSettings } from '../settings.ts'

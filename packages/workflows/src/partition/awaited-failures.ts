@@ -1,11 +1,11 @@
 // The failures that were sent to a caller of `result()`. That caller may have died or aborted, so a failure is reported
 // unless a caller confirms it.
 
-import type { ExtensionHost } from '@actorlog/entities/handler/extension'
+import type { ExtensionHost } from '@actorlog/entities/extension'
 import { type Thrown, unpackThrown } from '@actorlog/runtime/actors'
-import { isKilledByTest } from '@actorlog/stateful-engine/cluster/thread-client'
-import { wakeAt } from '@actorlog/stateful-engine/handlers/timers'
-import { redactedError } from '@actorlog/stateful-engine/messages/outcomes'
+import { isKilledByTest } from '@actorlog/stateful-engine/cluster'
+import { wakeAt } from '@actorlog/stateful-engine/handlers'
+import { redactedError } from '@actorlog/stateful-engine/messages'
 
 const CONFIRMED_WITHIN_MS = 10_000
 

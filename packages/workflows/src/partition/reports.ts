@@ -1,9 +1,9 @@
 // Tells `system.watch`, the process and the metrics what a turn has come to, once that is committed.
 
-import type { ExtensionHost } from '@actorlog/entities/handler/extension'
+import type { ExtensionHost } from '@actorlog/entities/extension'
 import { ActorError, unpackThrown } from '@actorlog/runtime/actors'
-import { isKilledByTest, warn } from '@actorlog/stateful-engine/cluster/thread-client'
-import { redactedError } from '@actorlog/stateful-engine/messages/outcomes'
+import { isKilledByTest, warn } from '@actorlog/stateful-engine/cluster'
+import { redactedError } from '@actorlog/stateful-engine/messages'
 import type { Turn } from './turn.ts'
 
 /** `isAwaited`: a caller waits for the run's result, so `AwaitedFailures` has its failure. */

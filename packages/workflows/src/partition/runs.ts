@@ -4,10 +4,9 @@ import type {
   Extension,
   ExtensionFigures,
   ExtensionHost,
-} from '@actorlog/entities/handler/extension'
-import type { HandlerCall } from '@actorlog/entities/handler/handler-call'
-import { stateKey } from '@actorlog/entities/store/records'
-import { firstDelayMs } from '@actorlog/entities/store/ticks'
+  HandlerCall,
+} from '@actorlog/entities/extension'
+import { firstDelayMs, stateKey } from '@actorlog/entities/extension'
 import { recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
 import { withoutCredentials } from '@actorlog/io-node/credentials'
 import {
@@ -17,14 +16,18 @@ import {
   invalid,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { isKilledByTest, sleep } from '@actorlog/stateful-engine/cluster/thread-client'
-import { checkNotRefused, hasRefusals } from '@actorlog/stateful-engine/engine/commit/refusals'
-import { holdError, holdReasonOf } from '@actorlog/stateful-engine/handlers/holds'
-import { type Acceptance, labelOf } from '@actorlog/stateful-engine/messages/envelopes'
-import { resultOutcome, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { inboxRecordOf } from '@actorlog/stateful-engine/messages/tells'
-import { partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import { isKilledByTest, sleep } from '@actorlog/stateful-engine/cluster'
+import { checkNotRefused, hasRefusals } from '@actorlog/stateful-engine/engine'
+import { holdError, holdReasonOf } from '@actorlog/stateful-engine/handlers'
+import {
+  type Acceptance,
+  inboxRecordOf,
+  labelOf,
+  partitionOf,
+  resultOutcome,
+  summaryOf,
+} from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import { Changes, CONTINUATION, EXPIRY, type RunInput } from '../decisions/changes.ts'
 import { answerParent } from '../decisions/children.ts'
 import { hasWaitingRun } from '../decisions/lifecycle.ts'

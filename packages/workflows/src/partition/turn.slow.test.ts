@@ -2,7 +2,7 @@
 
 import { EventEmitter } from 'node:events'
 import { ActorError } from '@actorlog/runtime/actors'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
 import { workflow } from '../definition.ts'

@@ -1,7 +1,7 @@
 // A call that new code adds to a run's past is a difference, and any other new call is made. Without a cluster.
 
-import { holdFingerprintOf } from '@actorlog/stateful-engine/handlers/holds'
-import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
+import { holdFingerprintOf } from '@actorlog/stateful-engine/handlers'
+import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages'
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
 import type { Changes } from '../decisions/changes.ts'

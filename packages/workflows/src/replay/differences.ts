@@ -1,10 +1,8 @@
 // Compares what a replay does with what has left the run: its calls with their targets and values, the ends of its
 // handlers, and its draws. Pure.
 import { isRefusal, unpackThrown } from '@actorlog/runtime/actors'
-import { redactedError, summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
+import { redactedError, summaryOf } from '@actorlog/stateful-engine/messages'
+import { canonicalHash, decodeValue, isPlainObject } from '@actorlog/stateful-engine/state'
 import { type Call, callId, type Origin, signalsOf, targetOf } from '../function/calls.ts'
 import type { Execution } from '../function/execution.ts'
 import type {

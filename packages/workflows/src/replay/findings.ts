@@ -1,7 +1,7 @@
 // What a replay finds in a run without changing it, as plain data. The check makes it with the code of a release, and
 // a run's partition with the code that runs.
 import { messageOf, traceHandler } from '@actorlog/runtime/actors'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
+import { summaryOf } from '@actorlog/stateful-engine/messages'
 import type { Changes } from '../decisions/changes.ts'
 import { acceptedAhead, differenceIdOf, keyOf, laterKeyOf, ownKeyOf } from './acceptance.ts'
 import { fit } from './fitting.ts'

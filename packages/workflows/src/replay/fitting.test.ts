@@ -1,8 +1,8 @@
 // New code keeps all that has left a run, or the run is held. Without a cluster.
 
 import { RefusalError } from '@actorlog/runtime/actors'
-import { holdFingerprintOf } from '@actorlog/stateful-engine/handlers/holds'
-import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
+import { holdFingerprintOf } from '@actorlog/stateful-engine/handlers'
+import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages'
 import t from 'tap'
 import type { WorkflowContext } from '../context.ts'
 import { workflow } from '../definition.ts'

@@ -2,7 +2,7 @@
 
 import { hashOf } from '@actorlog/io-node/byte-strings'
 import { invalid } from '@actorlog/runtime/actors'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
+import { holdError } from '@actorlog/stateful-engine/handlers'
 import type { Changes } from '../decisions/changes.ts'
 import { abandon } from '../decisions/lifecycle.ts'
 import { handlerAbandoned, isUnanswered } from '../decisions/signals.ts'

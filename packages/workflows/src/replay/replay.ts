@@ -1,7 +1,7 @@
 // Brings a new call of the function to where its run is, by giving it the stored outcomes in their order, and notes
 // where it differs from the journal. Nothing is stored or performed here.
 import { unpackThrown } from '@actorlog/runtime/actors'
-import { holdError } from '@actorlog/stateful-engine/handlers/holds'
+import { holdError } from '@actorlog/stateful-engine/handlers'
 import type { Changes } from '../decisions/changes.ts'
 import { type Call, callId, isMet, type Origin } from '../function/calls.ts'
 import { Execution, type Observer } from '../function/execution.ts'

@@ -1,6 +1,5 @@
 // Says where and how a value differs from the stored one. That groups and labels differences, and accepts none. Pure.
-import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
-import { isPlainObject } from '@actorlog/stateful-engine/state/storable'
+import { canonicalHash, isPlainObject } from '@actorlog/stateful-engine/state'
 import { bothValues, textOf } from './value-texts.ts'
 
 /** The names of the fields that lead to a part of a value. Null stands for any item of a list. */

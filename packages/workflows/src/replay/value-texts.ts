@@ -4,9 +4,7 @@
 import { textIn } from '@actorlog/io-node/byte-strings'
 import { textWithoutCredentials } from '@actorlog/io-node/credentials'
 import { inspectValue } from '@actorlog/io-node/inspect-values'
-import { canonicalHash } from '@actorlog/stateful-engine/state/fingerprint'
-import { HEADER } from '@actorlog/stateful-engine/state/value-format'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import { canonicalHash, decodeValue, encodeValue, HEADER } from '@actorlog/stateful-engine/state'
 import type { RunState, ValueText, ValueTexts } from '../store/records.ts'
 
 /** Counts the characters that a run has stored. */

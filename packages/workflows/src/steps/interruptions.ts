@@ -3,7 +3,7 @@
 // only counted,
 // and a step with a few of them is watched for the calls that end a process.
 import { AsyncLocalStorage } from 'node:async_hooks'
-import { type Override, overriding } from '@actorlog/io-node/sources/overrides'
+import { type Override, overriding } from '@actorlog/io-node/sources'
 import { ActorError } from '@actorlog/runtime/actors'
 
 export const WATCHED_FROM = 3

@@ -1,5 +1,5 @@
 // For how long after a commit has begun its owner is taken to have the partition still. Pure.
-import { HEARTBEAT_MS_MAX } from '@actorlog/stateful-engine/engine/program/program-options'
+import { HEARTBEAT_MS_MAX } from '@actorlog/stateful-engine/program'
 
 const OWNED_MS = 1000
 

@@ -1,8 +1,7 @@
 // One attempt at a step: the call of its function, with its key, its signal and its asks.
 import { explainBigint } from '@actorlog/client'
-import { type Asker, HandlerAsks } from '@actorlog/entities/handler/asks'
-import type { ExtensionHost } from '@actorlog/entities/handler/extension'
-import type { Mail } from '@actorlog/entities/mailbox/mail'
+import type { ExtensionHost, Mail } from '@actorlog/entities/extension'
+import { type Asker, HandlerAsks } from '@actorlog/entities/extension'
 import {
   inEmptyContext,
   intercept,
@@ -10,14 +9,12 @@ import {
   invalid,
   traceHandler,
 } from '@actorlog/runtime/actors'
-import { isKilledByTest } from '@actorlog/stateful-engine/cluster/thread-client'
-import type { TraceHeaders } from '@actorlog/stateful-engine/cluster/tracing'
-import { isRetried } from '@actorlog/stateful-engine/handlers/retry'
-import { pauseMsOf } from '@actorlog/stateful-engine/handlers/retry-pauses'
-import type { AskLog } from '@actorlog/stateful-engine/messages/ask-log'
-import { refOf, type Sender, type Target } from '@actorlog/stateful-engine/messages/ref'
-import { storedValue } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
+import type { TraceHeaders } from '@actorlog/stateful-engine/cluster'
+import { isKilledByTest } from '@actorlog/stateful-engine/cluster'
+import { isRetried, pauseMsOf } from '@actorlog/stateful-engine/handlers'
+import type { AskLog } from '@actorlog/stateful-engine/messages'
+import { refOf, type Sender, storedValue, type Target } from '@actorlog/stateful-engine/messages'
+import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { WorkflowStepContext } from '../context.ts'
 import { copyOf, keyOf, type StepWork } from '../function/calls.ts'
 import { watchVariables } from '../mistakes/determinism.ts'

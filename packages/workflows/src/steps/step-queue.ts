@@ -4,16 +4,11 @@
 //
 // A step begins only when all that has led to it is committed, so a crash repeats only steps that have not finished.
 
-import type {
-  ExtensionFigures,
-  ExtensionHost,
-  GuardedQueue,
-} from '@actorlog/entities/handler/extension'
-import { Queue } from '@actorlog/entities/mailbox/queue'
+import type { ExtensionFigures, ExtensionHost, GuardedQueue } from '@actorlog/entities/extension'
+import { Queue } from '@actorlog/entities/extension'
 import { ActorError } from '@actorlog/runtime/actors'
-import { isKilledByTest } from '@actorlog/stateful-engine/cluster/thread-client'
-import { DueKeys } from '@actorlog/stateful-engine/handlers/due-keys'
-import { wakeAt } from '@actorlog/stateful-engine/handlers/timers'
+import { isKilledByTest } from '@actorlog/stateful-engine/cluster'
+import { DueKeys, wakeAt } from '@actorlog/stateful-engine/handlers'
 import { afterMicrotasks } from '../function/execution.ts'
 import type { WorkflowSettings } from '../settings.ts'
 import type { RunMessages } from '../store/kind.ts'

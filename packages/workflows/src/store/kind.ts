@@ -1,6 +1,6 @@
 // A workflow is a kind of entity, and each of its runs an entity with these messages. Pure.
-import type { TopicOptions } from '@actorlog/stateful-engine/cluster/topic-options'
-import { type Kind, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
+import type { TopicOptions } from '@actorlog/stateful-engine/cluster'
+import { type Kind, WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages'
 import type { ChildOutcome, Outcome, Parent } from './records.ts'
 
 /** An attempt at a step, when it has ended. */

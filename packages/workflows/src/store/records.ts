@@ -19,12 +19,11 @@
 //   r:<id>                  the run has a step to attempt, so a new owner must replay it
 //   a:                      the LaterKeys of the partition
 
-import { numberedKey } from '@actorlog/entities/store/records'
+import { numberedKey } from '@actorlog/entities/extension'
 import { utf8Of } from '@actorlog/io-node/byte-strings'
 import { ActorError, type Thrown, unpackThrown } from '@actorlog/runtime/actors'
-import { shortened, storedThrown } from '@actorlog/stateful-engine/messages/outcomes'
-import { RESULT_BYTES_MAX } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { encodeValue } from '@actorlog/stateful-engine/state/values'
+import { RESULT_BYTES_MAX, shortened, storedThrown } from '@actorlog/stateful-engine/messages'
+import { encodeValue } from '@actorlog/stateful-engine/state'
 import { isFinal, withFinality } from './final-errors.ts'
 
 /** A release holds the runs that are stored in a later format than its own. */

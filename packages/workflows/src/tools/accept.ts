@@ -1,15 +1,17 @@
 // Accepts differences before they hold their runs. They are found either with the code of a release, which need not
 // run yet, or by the processes that run the workflow.
 import type { CallOptions, Client, Producer } from '@actorlog/client'
-import { askEntities, type ToolAskOptions } from '@actorlog/entities/tools/asking'
-import { partitionCount } from '@actorlog/entities/tools/reading'
+import { askEntities, partitionCount, type ToolAskOptions } from '@actorlog/entities/tools'
 import { recordPartOf } from '@actorlog/io-node/byte-strings'
 import { checkKeys, codeOf, invalid } from '@actorlog/runtime/actors'
-import { type Acceptance, encodeCommand } from '@actorlog/stateful-engine/messages/envelopes'
-import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
-import { describeGroup } from '@actorlog/stateful-engine/tools/owners'
+import type { WorkflowDefinition } from '@actorlog/stateful-engine/messages'
+import {
+  type Acceptance,
+  encodeCommand,
+  namesOf,
+  partitionOf,
+} from '@actorlog/stateful-engine/messages'
+import { describeGroup, withinLimits } from '@actorlog/stateful-engine/tools'
 import { LATER_KEYS_MAX } from '../replay/acceptance.ts'
 import { type Finding, PROBE, type Probed } from '../replay/findings.ts'
 import type { WorkflowSettings } from '../settings.ts'

@@ -1,15 +1,14 @@
 // The check of a release: replays the open runs of a workflow against code that does not run yet. It only reads.
 import type { CallOptions, Client } from '@actorlog/client'
 import { checkInteger, checkKeys, codeOf, invalid, messageOf } from '@actorlog/runtime/actors'
-import { sleep } from '@actorlog/stateful-engine/cluster/thread-client'
-import { describeGivenTopic } from '@actorlog/stateful-engine/cluster/topics'
-import { summaryOf } from '@actorlog/stateful-engine/messages/outcomes'
-import { namesOf } from '@actorlog/stateful-engine/messages/topics'
+import { describeGivenTopic, sleep } from '@actorlog/stateful-engine/cluster'
 import {
   checkRun,
+  namesOf,
+  summaryOf,
   type WorkflowDefinition,
-} from '@actorlog/stateful-engine/messages/workflow-tells'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
+} from '@actorlog/stateful-engine/messages'
+import { withinLimits } from '@actorlog/stateful-engine/tools'
 import { Changes } from '../decisions/changes.ts'
 import { type Finding, findingOf, unfit } from '../replay/findings.ts'
 import { SETTINGS, type WorkflowSettings } from '../settings.ts'

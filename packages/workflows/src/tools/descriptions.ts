@@ -1,8 +1,8 @@
 // Runs and their steps as callers and tools see them. Pure.
 
-import type { Hold } from '@actorlog/entities/store/records'
+import type { Hold } from '@actorlog/entities/extension'
 import { codeOf, unpackThrown } from '@actorlog/runtime/actors'
-import { summaryWithCauses } from '@actorlog/stateful-engine/messages/outcomes'
+import { summaryWithCauses } from '@actorlog/stateful-engine/messages'
 import { waitingSignalText } from '../decisions/failed-runs.ts'
 import type { Entry, RunState, WorkflowAttemptError, WorkflowStepType } from '../store/records.ts'
 

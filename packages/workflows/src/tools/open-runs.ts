@@ -1,10 +1,10 @@
 // Reads the open runs of a partition from its changelog, in bounded memory. If they do not fit, it takes the ids with
 // some hashes first, and reads the partition again for the others.
 import type { Client, TopicPartition } from '@actorlog/client'
-import { stateKey } from '@actorlog/entities/store/records'
+import { stateKey } from '@actorlog/entities/extension'
 import { hashOf, textIn } from '@actorlog/io-node/byte-strings'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
+import { PROGRESS, readChangelog } from '@actorlog/stateful-engine/engine'
+import type { Stored } from '@actorlog/stateful-engine/program'
 import { LATER_KEYS } from '../store/records.ts'
 
 /** The records of one run by their keys, and the differences that its partition has accepted. */

@@ -1,26 +1,27 @@
 // What is committed of workflows, and a person's decisions about a run. For tools: it needs neither the workflow's code
 // nor a process that runs it. An unknown workflow rejects with UNKNOWN_TOPIC_OR_PARTITION.
 import type { CallOptions, Client, PartialOptions } from '@actorlog/client'
-import { HELD, type Hold, holdKey, stateKey } from '@actorlog/entities/store/records'
-import { entityFailures } from '@actorlog/entities/tools/failures'
-import { listEntityKinds, partitionCount } from '@actorlog/entities/tools/reading'
+import { HELD, type Hold, holdKey, stateKey } from '@actorlog/entities/extension'
+import { entityFailures, listEntityKinds, partitionCount } from '@actorlog/entities/tools'
 import { recordPartOf, textIn } from '@actorlog/io-node/byte-strings'
 import { invalid } from '@actorlog/runtime/actors'
-import type { Stored } from '@actorlog/stateful-engine/engine/program/program'
-import { readChangelog } from '@actorlog/stateful-engine/engine/store/read-changelog'
 import {
   KeptEntries,
   type PartitionRead,
+  readChangelog,
   readPartitions,
-} from '@actorlog/stateful-engine/engine/store/read-partitions'
-import { encodeCommand } from '@actorlog/stateful-engine/messages/envelopes'
-import { checkName, ID_BYTES_MAX } from '@actorlog/stateful-engine/messages/limits'
-import { namesOf, partitionOf } from '@actorlog/stateful-engine/messages/topics'
-import { signalMessage } from '@actorlog/stateful-engine/messages/workflow-tells'
-import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state/values'
-import { storedShape } from '@actorlog/stateful-engine/state/versions'
-import { availablePartitions, lookUpOptions } from '@actorlog/stateful-engine/tools/availability'
-import { withinLimits } from '@actorlog/stateful-engine/tools/limits'
+} from '@actorlog/stateful-engine/engine'
+import {
+  checkName,
+  encodeCommand,
+  ID_BYTES_MAX,
+  namesOf,
+  partitionOf,
+  signalMessage,
+} from '@actorlog/stateful-engine/messages'
+import type { Stored } from '@actorlog/stateful-engine/program'
+import { decodeValue, encodeValue, storedShape } from '@actorlog/stateful-engine/state'
+import { availablePartitions, lookUpOptions, withinLimits } from '@actorlog/stateful-engine/tools'
 import { SCHEDULE_ID } from '../decisions/schedule.ts'
 import { kindOfWorkflow, type RunMessages, workflowOfKind } from '../store/kind.ts'
 import {

@@ -1,6 +1,6 @@
 // What became of each input at each hop. The early stop, the findings, the advice and the report all read these rows.
 
-import type { DeliveryExpectation } from '@actorlog/chaos/plan/application'
+import type { DeliveryExpectation } from '@actorlog/chaos/plan'
 import type { Accepted, HttpPairing } from '../../facts/accepted.ts'
 import type { Match, Pairing } from '../../facts/compare.ts'
 import type { Located } from '../../facts/evidence.ts'

@@ -1,7 +1,7 @@
 // The paths of one application, read from its ledger.
 
-import { isStore } from '@actorlog/chaos/plan/application'
-import type { Scenario } from '@actorlog/chaos/scenario/scenario'
+import { isStore } from '@actorlog/chaos/plan'
+import type { Scenario } from '@actorlog/chaos/scenario'
 import { inputTopics } from '../../facts/backlog.ts'
 import type { Pairing } from '../../facts/compare.ts'
 import { inputTopicsOf, type Path } from '../../facts/coverage.ts'

@@ -1,6 +1,6 @@
 // The fate of each record, or stored row, at one hop: which are lost, and which only do not fit the expectation.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import { plural } from '@actorlog/io-interfaces/wording'
 import type { Pairing } from '../../facts/compare.ts'
 import {

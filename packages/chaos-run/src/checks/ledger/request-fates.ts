@@ -1,6 +1,6 @@
 // The fate of each request that got a 2xx response.
 
-import { isStore } from '@actorlog/chaos/plan/application'
+import { isStore } from '@actorlog/chaos/plan'
 import type { Accepted, HttpComparison } from '../../facts/accepted.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'
 import {

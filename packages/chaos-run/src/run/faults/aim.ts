@@ -1,8 +1,7 @@
 // The moments of a crash or pause. The windows in which applications lose or repeat work last milliseconds, so a fault
 // at a fixed time would hardly ever meet one.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { Aim, PlannedFault } from '@actorlog/chaos/plan'
 import type { ApplicationHistory } from '../../tap/application-history.ts'
 
 /** How long a fault without `after` waits for its request: longer than the usual interval of automatic commits. */

@@ -1,7 +1,7 @@
 // The kinds of fault that act on the application, and what their performers share within a run.
 
 import { faultKind } from '@actorlog/chaos/faults'
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { Outage } from '../../facts/trials.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { AIM_WAIT_MS, TRIES } from './aim.ts'

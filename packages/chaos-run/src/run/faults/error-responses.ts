@@ -1,5 +1,5 @@
 // Reads the errors of a response of any API, and puts one into it as Kafka would.
-import { rewritten } from '@actorlog/chaos/faults/protocol/rewrite'
+import { rewritten } from '@actorlog/chaos/faults'
 
 /** What a partition has besides its error, in the responses of Produce, Fetch, Metadata and OffsetFetch. */
 const FAILED = {

@@ -1,6 +1,6 @@
 // The time of faults for an application of unknown speed: it is stretched until every fault has had its effect.
 
-import type { Plan, PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { Plan, PlannedFault } from '@actorlog/chaos/plan'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import { servesOnly } from '../../facts/accepted.ts'
 import { strandsSends, whyMissed } from '../../facts/fault-purpose.ts'

@@ -1,6 +1,6 @@
 // Says when each fault of a plan is due: at its time, or at the n-th occurrence of what it waits for.
-import type { PlannedFault, When } from '@actorlog/chaos/plan/plan'
-import type { World } from '@actorlog/chaos/world/world'
+import type { PlannedFault, When } from '@actorlog/chaos/plan'
+import type { World } from '@actorlog/chaos/world'
 
 /** What a fault can wait for. */
 export type Occurrence =

@@ -1,8 +1,8 @@
 // Keeps one record from its topic while later sends pass, and then crashes the application. Workers that run side by
 // side often commit past such a record. Responses keep their order on a connection, so the record is refused, not held.
 
-import type { RequestFields } from '@actorlog/chaos/faults/application/survivable-errors'
-import type { Removal } from '@actorlog/chaos/world/hook'
+import type { RequestFields } from '@actorlog/chaos/faults/application'
+import type { Removal } from '@actorlog/chaos/world'
 import { forEachBatch, readRecords } from '@actorlog/records'
 import type { Origin } from '../../tap/events.ts'
 import { digestOf } from '../../tap/record-summary.ts'

@@ -1,6 +1,6 @@
 // The errors that the application's requests get, and the responses that carry them.
 
-import { SURVIVABLE_ERRORS } from '@actorlog/chaos/faults/application/survivable-errors'
+import { SURVIVABLE_ERRORS } from '@actorlog/chaos/faults/application'
 import { joined, refusalOf, responseIn } from '@actorlog/fault-effects'
 import { API_KEYS, encodeResponse, errorCodes } from '@actorlog/protocol'
 import { apis } from '@actorlog/protocol/apis'

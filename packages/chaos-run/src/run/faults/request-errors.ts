@@ -9,9 +9,9 @@ import {
   type RequestFields,
   type RequestSet,
   SURVIVABLE_ERRORS,
-} from '@actorlog/chaos/faults/application/survivable-errors'
-import type { JsonFields } from '@actorlog/chaos/plan/json'
-import type { CallFate } from '@actorlog/chaos/world/calls'
+} from '@actorlog/chaos/faults/application'
+import type { JsonFields } from '@actorlog/chaos/plan'
+import type { CallFate } from '@actorlog/chaos/world'
 import { type Asked, altered, CallSocket, joined, responseIn } from '@actorlog/fault-effects'
 import { apiKeyOf, errorCodes, errorOf } from '@actorlog/protocol'
 import { forEachBatch, RecordBatch } from '@actorlog/records'

@@ -1,6 +1,6 @@
 // Repeats the crashes and pauses of a plan in one window after another, for as long as there is time. It adds no kind
 // of fault that the plan does not name: an application need not survive those.
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { actionOf } from './application-faults.ts'
 import type { Fired } from './performers/performer.ts'

@@ -1,9 +1,8 @@
 // Brings the application into a window, widens it, and acts inside it. A window is a moment at which work is half done:
 // committed but not sent, stored but not published, fetched by an instance that is about to lose its partition.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { AimedInput } from '@actorlog/chaos/plan/plan'
-import type { Removal, Rule } from '@actorlog/chaos/world/hook'
+import type { Aim, AimedInput } from '@actorlog/chaos/plan'
+import type { Removal, Rule } from '@actorlog/chaos/world'
 import type { Path } from '../../facts/coverage.ts'
 import type { Origin } from '../../tap/events.ts'
 import type { Gate } from '../../tap/gate.ts'

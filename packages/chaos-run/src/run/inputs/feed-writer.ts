@@ -1,11 +1,13 @@
 // Writes the records of feeds to one partition: an idempotent producer that retries until each is stored or refused.
 
-import { produceOf } from '@actorlog/chaos/clients/produce-request'
+import { produceOf } from '@actorlog/chaos/clients'
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { produceApi } from '@actorlog/protocol/client/00-produce'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { addPartitionsToTxnApi } from '@actorlog/protocol/client/24-add-partitions-to-txn'
-import { endTxnApi } from '@actorlog/protocol/client/26-end-txn'
+import {
+  addPartitionsToTxnApi,
+  endTxnApi,
+  initProducerIdApi,
+  produceApi,
+} from '@actorlog/protocol/client'
 import { BatchBuilder, type RecordHeader } from '@actorlog/records'
 import { partitionName, type TopicPartition } from '../../tap/events.ts'
 import { digestOf } from '../../tap/record-summary.ts'

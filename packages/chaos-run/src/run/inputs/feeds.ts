@@ -1,6 +1,6 @@
 // The `feed` workloads of a run: makes their records at their rates and in bursts, and queues each for its partition.
 import { partitionOfKey } from '@actorlog/bytes'
-import type { FeedParams } from '@actorlog/chaos/plan/application'
+import type { FeedParams } from '@actorlog/chaos/plan'
 import {
   type Feed,
   type FeedRecord,

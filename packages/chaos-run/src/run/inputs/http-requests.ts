@@ -1,7 +1,7 @@
 // The `http` workloads of a run: sends their requests at their rates, whether the application is up or not, and enters
 // each outcome in the ledger.
 
-import { type HttpParams, PORT_PLACEHOLDER } from '@actorlog/chaos/plan/application'
+import { type HttpParams, PORT_PLACEHOLDER } from '@actorlog/chaos/plan'
 import { servesOnly } from '../../facts/accepted.ts'
 import { filled, RANDOM_MAX } from '../../facts/feed.ts'
 import type { Policy } from '../../facts/policy.ts'

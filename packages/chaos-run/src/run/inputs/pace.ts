@@ -1,6 +1,6 @@
 // How fast the application works and commits, measured on the wire, so that a busy machine moves the aims with it.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
+import type { Aim } from '@actorlog/chaos/plan'
 import type { Origin } from '../../tap/events.ts'
 
 /** Odd, for a median; few, so that it follows a change of load. */

@@ -1,7 +1,7 @@
 // The calls that an application makes without any input, as the worker of an inbox or the relay of an outbox does.
 // A poll that finds nothing has messages of the same sizes each time, also with TLS. Any other size shows work.
 
-import type { Removal } from '@actorlog/chaos/world/hook'
+import type { Removal } from '@actorlog/chaos/world'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { Poll, ServiceEvent } from '../services/services.ts'
 

@@ -1,7 +1,7 @@
 // Gives idle applications one input at a time. Only then is the n-th call to a service the n-th one for an input,
 // whether the application has one connection, a pool, or a new connection each time.
 
-import type { Removal, Rule } from '@actorlog/chaos/world/hook'
+import type { Removal, Rule } from '@actorlog/chaos/world'
 import { KINDS_MAX } from '../../facts/record-kinds.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import type { ServiceEvent, ServiceFate } from '../services/services.ts'

@@ -1,6 +1,6 @@
 // Restarts an application that is stuck in a way that the user has accepted, so that the run can go on.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { knownBugOf } from '../../checks/known-bugs.ts'
 import { answerStep } from '../../checks/remedies.ts'
 import type { PartitionReads } from '../../tap/reads.ts'

@@ -1,6 +1,6 @@
 // The time before the faults, which decides whether the application can be judged at all.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { inputsWithoutOutput, ledgerOf } from '../../checks/ledger/ledger.ts'
 import { awaitsRequests, whyUnconnected, whyUnjudgeable } from '../../checks/unjudgeable.ts'
 import { servesOnly } from '../../facts/accepted.ts'

@@ -1,7 +1,7 @@
 // What became of the faults of a run, under the names that its report gives them, and of its trials.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { Plan } from '@actorlog/chaos/plan'
+import type { ScenarioFault } from '@actorlog/chaos/scenario'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import type { FaultOutcome } from '../../checks/finding.ts'
 import type { Policy } from '../../facts/policy.ts'

@@ -1,6 +1,6 @@
 // The run without faults. It shows whether the applications can be judged, what they owe, and which trials apply.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { whyBypassed, whyUntouched } from '../../checks/unjudgeable.ts'
 import { partText } from '../../facts/battery-part.ts'
 import { feedsOf } from '../../facts/feed.ts'

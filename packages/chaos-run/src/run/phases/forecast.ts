@@ -1,9 +1,6 @@
 // How many trials a run has, and how long they may take: for its plan, and for its progress.
 
-import {
-  ERROR_STEPS,
-  SURVIVABLE_ERRORS,
-} from '@actorlog/chaos/faults/application/survivable-errors'
+import { ERROR_STEPS, SURVIVABLE_ERRORS } from '@actorlog/chaos/faults/application'
 import { FILE_STEP } from '../../facts/policy.ts'
 import type { TrialProgress } from '../../facts/run-plan.ts'
 import { sumOf } from '../../facts/subset-sums.ts'

@@ -1,6 +1,6 @@
 // Plans the refusal of dead letters that the run without faults has not shown. No path of the plan aims at their topic.
 
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import { roleOfTopic } from '../../roles/roles.ts'
 import type { ApplicationRunner } from '../runner/runner.ts'
 import { withBattery } from '../setup/battery-plan.ts'

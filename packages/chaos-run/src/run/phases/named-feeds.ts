@@ -1,7 +1,7 @@
 // The feeds that the user has named run alone at first. Only its sends show that the application fills a topic which it
 // reads, and made-up records in that topic would be records that the application never makes.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { feedsOf } from '../../facts/feed.ts'
 import { jobWaitMs } from '../../facts/job-interval.ts'
 import { KINDS_MAX } from '../../facts/record-kinds.ts'

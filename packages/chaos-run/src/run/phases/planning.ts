@@ -1,6 +1,6 @@
 // Ends the run without faults with its plan: what was understood, and whether a pass is possible.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { foreseenDoubts } from '../../checks/doubts.ts'
 import { pathsOf } from '../../checks/ledger/paths.ts'
 import { openWork } from '../../checks/ledger/work.ts'

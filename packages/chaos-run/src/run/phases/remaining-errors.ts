@@ -1,7 +1,7 @@
 // Goes on with a step of errors until each request has got each of its errors, however seldom the request is made.
 
-import type { RequestSet } from '@actorlog/chaos/faults/application/survivable-errors'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { RequestSet } from '@actorlog/chaos/faults/application'
+import type { Plan } from '@actorlog/chaos/plan'
 import { awaitSilence } from '../faults/awaited-silence.ts'
 import { patienceOf, silenceLimitOf } from '../faults/fault-schedule.ts'
 import { GRACE_MS } from '../faults/performers/deployment.ts'

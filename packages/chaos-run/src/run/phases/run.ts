@@ -1,7 +1,7 @@
 // What the phases of a run share.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { Plan } from '@actorlog/chaos/plan'
+import type { ScenarioFault } from '@actorlog/chaos/scenario'
 import type { Occasion } from '../../checks/ledger/total-fates.ts'
 import type { Path } from '../../facts/coverage.ts'
 import type { Policy } from '../../facts/policy.ts'

@@ -1,6 +1,6 @@
 // The phases with faults: the moments of the battery, and the faults of a file or a simulation.
 
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import { disturbancesOf } from '../../facts/exposure.ts'
 import { FILE_STEP } from '../../facts/policy.ts'

@@ -1,6 +1,6 @@
 // Shows the judge the run while it goes on: for the run without faults, and to end the faults at the first finding.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { CHECKS, findingsOf } from '../../checks/all.ts'
 import { applicationFailed } from '../../checks/application-failed.ts'
 import type { ApplicationFinding } from '../../checks/finding.ts'

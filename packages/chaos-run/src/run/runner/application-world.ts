@@ -1,11 +1,9 @@
 // What the runner needs from its world, real or simulated: time, Kafka clients, and the application's processes.
 
-import type { ClientParts } from '@actorlog/chaos/clients/caller'
-import type { FeedParams, TotalPlan } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import type { CompileOptions } from '@actorlog/chaos/scenario/compile-scenario'
-import type { Scenario } from '@actorlog/chaos/scenario/scenario'
-import type { World } from '@actorlog/chaos/world/world'
+import type { ClientParts } from '@actorlog/chaos/clients'
+import type { FeedParams, Plan, TotalPlan } from '@actorlog/chaos/plan'
+import type { CompileOptions, Scenario } from '@actorlog/chaos/scenario'
+import type { World } from '@actorlog/chaos/world'
 import type { Peer } from '@actorlog/io-interfaces'
 import type { HarnessResults } from '../../checks/finding.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'

@@ -1,7 +1,7 @@
 // The applications of a run together: which of them a fault acts on, and that only one is disturbed at a time.
 
 import { faultKind, isServiceFault } from '@actorlog/chaos/faults'
-import type { Plan, PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { Plan, PlannedFault } from '@actorlog/chaos/plan'
 import { servesOnly } from '../../facts/accepted.ts'
 import { judgedTopics } from '../../facts/backlog.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'

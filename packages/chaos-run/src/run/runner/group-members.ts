@@ -1,11 +1,13 @@
 // Changes the members of an application's groups, of any type: one joins and leaves, or dead ones are removed.
 import { errorCodes } from '@actorlog/protocol'
-import { joinGroupApi } from '@actorlog/protocol/client/11-join-group'
-import { leaveGroupApi } from '@actorlog/protocol/client/13-leave-group'
-import { initProducerIdApi } from '@actorlog/protocol/client/22-init-producer-id'
-import { consumerGroupHeartbeatApi } from '@actorlog/protocol/client/68-consumer-group-heartbeat'
-import { shareGroupHeartbeatApi } from '@actorlog/protocol/client/76-share-group-heartbeat'
-import { streamsGroupHeartbeatApi } from '@actorlog/protocol/client/88-streams-group-heartbeat'
+import {
+  consumerGroupHeartbeatApi,
+  initProducerIdApi,
+  joinGroupApi,
+  leaveGroupApi,
+  shareGroupHeartbeatApi,
+  streamsGroupHeartbeatApi,
+} from '@actorlog/protocol/client'
 import { decodeSubscription, encodeSubscription } from '@actorlog/protocol/consumer-protocol'
 import type { GroupMember } from '../../tap/events.ts'
 import type { RunnerContext } from './context.ts'

@@ -1,8 +1,8 @@
 // The runner's own requests, as promises. They are plain requests, because the runner must join a group with the
 // application's assignor without ever fetching, and must run in virtual time.
 
-import type { CallEnd, CallOptions, ClientParts } from '@actorlog/chaos/clients/caller'
-import { Coordinator } from '@actorlog/chaos/clients/coordinator'
+import type { CallEnd, CallOptions, ClientParts } from '@actorlog/chaos/clients'
+import { Coordinator } from '@actorlog/chaos/clients'
 import type { Api } from '@actorlog/protocol'
 import type { RunnerContext } from './context.ts'
 

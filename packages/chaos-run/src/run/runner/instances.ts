@@ -1,8 +1,8 @@
 // The processes of the application: starts, kills, pauses and restarts them, and records each of those. A slot is the
 // place of one process; each start in it is a new instance.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { Removal } from '@actorlog/chaos/world/hook'
+import type { Aim } from '@actorlog/chaos/plan'
+import type { Removal } from '@actorlog/chaos/world'
 import type { Peer } from '@actorlog/io-interfaces'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import type { Origin, RunEvent } from '../../tap/events.ts'

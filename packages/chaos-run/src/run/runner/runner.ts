@@ -1,6 +1,6 @@
 // Runs the user's application in a world, real or simulated: its processes, its input, and the faults that act on it.
 
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { Policy } from '../../facts/policy.ts'
 import type { ApplicationHistory } from '../../tap/application-history.ts'
 import type { RunEvent } from '../../tap/events.ts'

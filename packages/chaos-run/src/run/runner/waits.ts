@@ -1,6 +1,6 @@
 // Waiting with promises, in the time of a world.
 import { setMaxListeners } from 'node:events'
-import type { Removal } from '@actorlog/chaos/world/hook'
+import type { Removal } from '@actorlog/chaos/world'
 import type { ApplicationWorld } from './application-world.ts'
 
 /** Faults that need an exact moment wait for an event instead. */

@@ -1,7 +1,6 @@
 // The responses that one fault of a service delays. They pass when the fault is healed.
 
-import type { Rule } from '@actorlog/chaos/world/hook'
-import type { World } from '@actorlog/chaos/world/world'
+import type { Rule, World } from '@actorlog/chaos/world'
 import { FaultTimers } from '@actorlog/fault-effects'
 import type { ServiceEvent, ServiceFate } from './services.ts'
 

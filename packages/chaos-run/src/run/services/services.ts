@@ -1,8 +1,8 @@
 // The traffic between the application and the services of its scenario, as the proxies in front of them see it.
 
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
-import { type Rule, Rules } from '@actorlog/chaos/world/hook'
-import type { World } from '@actorlog/chaos/world/world'
+import type { PlannedFault } from '@actorlog/chaos/plan'
+import type { World } from '@actorlog/chaos/world'
+import { type Rule, Rules } from '@actorlog/chaos/world'
 import type { Origin } from '../../tap/events.ts'
 import { Gate } from '../../tap/gate.ts'
 import { postgres } from './protocols/postgres.ts'

@@ -1,11 +1,10 @@
 // What a scenario leaves out when it is run with the user's command, so that one file means the same to `chaos run` and
 // to `sim`.
 
-import { outcomesOf } from '@actorlog/chaos/faults/application/survivable-errors'
-import { isStore } from '@actorlog/chaos/plan/application'
-import { type CompileOptions, compileScenario } from '@actorlog/chaos/scenario/compile-scenario'
-import type { FaultWords, Scenario, ScenarioFault } from '@actorlog/chaos/scenario/scenario'
-import { ScenarioError } from '@actorlog/chaos/scenario/scenario-error'
+import { outcomesOf } from '@actorlog/chaos/faults/application'
+import { isStore } from '@actorlog/chaos/plan'
+import type { FaultWords, Scenario, ScenarioFault } from '@actorlog/chaos/scenario'
+import { type CompileOptions, compileScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { CHECKS } from '../../checks/all.ts'
 import { KNOWN_BUGS } from '../../checks/known-bugs.ts'
 import { inputTopics, outputTopics } from '../../facts/backlog.ts'

@@ -1,7 +1,7 @@
 // The feeds of the standard battery, chosen by what the applications have been seen to do.
 
-import { FEED_WORKLOAD } from '@actorlog/chaos/plan/application'
-import type { Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario/scenario'
+import { FEED_WORKLOAD } from '@actorlog/chaos/plan'
+import type { Scenario, ScenarioWorkload } from '@actorlog/chaos/scenario'
 import { isInternalTopic } from '../../facts/internal-topics.ts'
 import { needsNoFeed } from '../../roles/declared.ts'
 import type { ApplicationHistory } from '../../tap/application-history.ts'

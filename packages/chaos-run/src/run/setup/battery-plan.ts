@@ -1,8 +1,8 @@
 // The plans of a run whose feeds and faults are chosen while it goes on.
 
-import { FEED_WORKLOAD } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { Field } from '@actorlog/chaos/scenario/field'
+import type { Plan } from '@actorlog/chaos/plan'
+import { FEED_WORKLOAD } from '@actorlog/chaos/plan'
+import { Field } from '@actorlog/chaos/scenario'
 import { whyNoDuplicates } from '../../facts/duplicate-events.ts'
 import { isMadeUp } from '../../facts/feed.ts'
 import type { RunWorld } from '../runner/application-world.ts'

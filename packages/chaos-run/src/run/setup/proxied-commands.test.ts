@@ -1,6 +1,6 @@
 // Which commands count as reading the database that has a proxy.
 
-import { compileScenario } from '@actorlog/chaos/scenario/compile-scenario'
+import { compileScenario } from '@actorlog/chaos/scenario'
 import t from 'tap'
 import { unrelatedServices, withReaders } from './proxied-commands.ts'
 

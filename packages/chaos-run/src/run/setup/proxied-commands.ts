@@ -1,9 +1,7 @@
 // Decides whether the command of a store or a total reads a database that has a proxy.
 
-import type { DatabasePlan, ServicePlan } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { databaseAddress, serviceAddress } from '@actorlog/chaos/scenario/address'
-import { databaseName, queryOf } from '@actorlog/chaos/scenario/parse-databases'
+import type { DatabasePlan, Plan, ServicePlan } from '@actorlog/chaos/plan'
+import { databaseAddress, databaseName, queryOf, serviceAddress } from '@actorlog/chaos/scenario'
 
 type Command = string | readonly string[]
 type Variables = Readonly<Record<string, string | undefined>>

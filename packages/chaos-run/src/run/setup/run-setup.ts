@@ -1,8 +1,7 @@
 // What follows from the user's words before a run begins: its plan, its policy, and when a process is started again.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import type { CompileOptions } from '@actorlog/chaos/scenario/compile-scenario'
-import type { Scenario } from '@actorlog/chaos/scenario/scenario'
+import type { Plan } from '@actorlog/chaos/plan'
+import type { CompileOptions, Scenario } from '@actorlog/chaos/scenario'
 import { servesOnly } from '../../facts/accepted.ts'
 import { firstFaultMs } from '../../facts/exposure.ts'
 import { type Policy, policyOf, type RunStep } from '../../facts/policy.ts'

@@ -1,12 +1,10 @@
 // Turns a scenario into the plan of a live run, and refuses what such a run cannot do before anything is started.
 
-import { faultKind } from '@actorlog/chaos/faults'
-import { whySimulationOnly } from '@actorlog/chaos/faults/simulation-only'
-import { FEED_WORKLOAD, HTTP_WORKLOAD } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
-import { type CompileOptions, compileScenario } from '@actorlog/chaos/scenario/compile-scenario'
-import type { Scenario } from '@actorlog/chaos/scenario/scenario'
-import { ScenarioError } from '@actorlog/chaos/scenario/scenario-error'
+import { faultKind, whySimulationOnly } from '@actorlog/chaos/faults'
+import type { Plan } from '@actorlog/chaos/plan'
+import { FEED_WORKLOAD, HTTP_WORKLOAD } from '@actorlog/chaos/plan'
+import type { Scenario } from '@actorlog/chaos/scenario'
+import { type CompileOptions, compileScenario, ScenarioError } from '@actorlog/chaos/scenario'
 import { aimOf, OPERATIONS } from '../faults/aim.ts'
 import { isApplicationFault } from '../faults/application-faults.ts'
 import { entryOf } from '../faults/fault-schedule.ts'

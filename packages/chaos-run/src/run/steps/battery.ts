@@ -1,6 +1,6 @@
 // The standard battery: its steps, and their moments for the applications as those have shown themselves.
 
-import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { ScenarioFault } from '@actorlog/chaos/scenario'
 import type { Trial } from '../../facts/trials.ts'
 import { backlog } from './list/backlog.ts'
 import { brokerCrash } from './list/broker-crash.ts'

@@ -1,8 +1,8 @@
 // The parts from which steps make their moments.
 
-import type { RequestSet } from '@actorlog/chaos/faults/application/survivable-errors'
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { FaultWords, ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { RequestSet } from '@actorlog/chaos/faults/application'
+import type { Aim } from '@actorlog/chaos/plan'
+import type { FaultWords, ScenarioFault } from '@actorlog/chaos/scenario'
 import { KINDS_MAX } from '../../facts/record-kinds.ts'
 import type { TopicPartition } from '../../tap/events.ts'
 import { aimClause } from '../faults/aim.ts'

@@ -1,8 +1,8 @@
 // What a step of the battery is. Each has a file in `list/`, and `battery.ts` has their order.
 
-import type { RequestSet } from '@actorlog/chaos/faults/application/survivable-errors'
-import type { AimedInput, PlannedFault } from '@actorlog/chaos/plan/plan'
-import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { RequestSet } from '@actorlog/chaos/faults/application'
+import type { AimedInput, PlannedFault } from '@actorlog/chaos/plan'
+import type { ScenarioFault } from '@actorlog/chaos/scenario'
 import type { BatteryPart } from '../../facts/battery-part.ts'
 import type { Danger, Path } from '../../facts/coverage.ts'
 import type { Pattern } from '../../facts/patterns.ts'

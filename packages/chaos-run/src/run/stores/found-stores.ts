@@ -1,8 +1,7 @@
 // Lets the applications finish their first inputs, has their tables chosen, and adds those to the plan. After the
 // faults, waits for the rows that are not finished.
 
-import type { DeliveryExpectation } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { DeliveryExpectation, Plan } from '@actorlog/chaos/plan'
 import { jobWaitMs, whyUnfinished } from '../../facts/job-interval.ts'
 import type { FoundStores } from '../../facts/run-plan.ts'
 import { sumOf } from '../../facts/subset-sums.ts'

@@ -1,8 +1,7 @@
 // Reads one total through a run, for the ledger. It is read after each fault, while no input comes, so that a loss at
 // one fault and a double at another cannot cancel out.
 
-import type { TablePlan, TotalPlan } from '@actorlog/chaos/plan/application'
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan, TablePlan, TotalPlan } from '@actorlog/chaos/plan'
 import type { Known, Occasion, Reading, TotalAccount } from '../../checks/ledger/total-fates.ts'
 import { constantAccount, openAccount, withReading } from '../../checks/ledger/total-fates.ts'
 import { unreadText } from '../../checks/total-wrong.ts'

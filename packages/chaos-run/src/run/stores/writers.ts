@@ -1,6 +1,6 @@
 // Finds out which application writes each store, column and total. No request shows that, so each is frozen.
 
-import type { Plan } from '@actorlog/chaos/plan/plan'
+import type { Plan } from '@actorlog/chaos/plan'
 import { httpWorkloadsOf } from '../../facts/accepted.ts'
 import { fedCount } from '../../facts/backlog.ts'
 import type { ApplicationEvidence } from '../../facts/evidence.ts'

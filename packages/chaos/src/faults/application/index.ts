@@ -126,3 +126,12 @@ export const applicationFaults: readonly AnyFaultKind[] = [
 export function isServiceFault({ optionalParams = {} }: AnyFaultKind): boolean {
   return 'service' in optionalParams
 }
+export {
+  type ApiOutcomes,
+  ERROR_STEPS,
+  type Outcome,
+  outcomesOf,
+  type RequestFields,
+  type RequestSet,
+  SURVIVABLE_ERRORS,
+} from './survivable-errors.ts'

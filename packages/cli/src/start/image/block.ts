@@ -2,10 +2,9 @@
 // derive settings from variables; the files beside this one do the same to a Block.
 
 import { isListenerSetting } from '@actorlog/config'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
-import type { ConfigProviders } from '@actorlog/user-io/input/config-providers'
-import type { HostPath } from '@actorlog/user-io/input/host-path'
-import type { Warn } from '@actorlog/user-io/warn'
+import type { Warn } from '@actorlog/user-io'
+import { ExplainedError } from '@actorlog/user-io'
+import type { ConfigProviders, HostPath } from '@actorlog/user-io/input'
 import { CommandError, usageError } from '../../command-error.ts'
 import { exitCodes } from '../../exit-codes.ts'
 import { imageVariables, isNearMiss, isOfImage, type Variables, whyUnknown } from './variables.ts'

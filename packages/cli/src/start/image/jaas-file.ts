@@ -2,8 +2,7 @@
 
 import type { StaticUser } from '@actorlog/access'
 import { formatJaas, type JaasEntry, parseJaasFile } from '@actorlog/config'
-import { withoutSlashComments } from '@actorlog/user-io/input/comments'
-import { readTextFile } from '@actorlog/user-io/input/text-file'
+import { readTextFile, withoutSlashComments } from '@actorlog/user-io/input'
 import { usageError } from '../../command-error.ts'
 import type { Block } from './block.ts'
 

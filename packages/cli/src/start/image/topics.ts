@@ -1,7 +1,7 @@
 // The topics of KAFKA_CREATE_TOPICS, a variable of wurstmeister's image.
 
 import { NEWEST_TOPIC_KEYS } from '@actorlog/config'
-import { lengthFault, TOPIC_LENGTH_MAX } from '@actorlog/user-io/input/length'
+import { lengthFault, TOPIC_LENGTH_MAX } from '@actorlog/user-io/input'
 import { CommandError, usageError } from '../../command-error.ts'
 import type { Provision } from '../provision.ts'
 import type { Block } from './block.ts'

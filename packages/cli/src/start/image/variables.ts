@@ -8,7 +8,7 @@ import {
   settingOfVariable,
   whyIgnored,
 } from '@actorlog/config'
-import { isProviderParameter } from '@actorlog/user-io/input/config-providers'
+import { isProviderParameter } from '@actorlog/user-io/input'
 
 /** Variables by name. */
 export type Variables = ReadonlyMap<string, string>

@@ -1,6 +1,6 @@
 // The routes for the actors that the brokers are made of.
 
-import { jsonLine } from '@actorlog/user-io/text/json'
+import { jsonLine } from '@actorlog/user-io/text'
 import * as v from 'valibot'
 import { jsonLinesType } from '../json-lines.ts'
 import { type Route, route } from '../route.ts'

@@ -3,7 +3,7 @@
 import type { Client } from '@actorlog/client'
 import type { EntityKindSummary, EntityKindView, EntityView, Page } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
-import type { PartialAnswer } from '@actorlog/operations/unavailable'
+import type { PartialAnswer } from '@actorlog/operations'
 import type { EntityIdPage, EntityKindDescription } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { type ClientContext, type Route, route } from '../route.ts'
@@ -92,7 +92,7 @@ export const consoleEntityRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async (client, call) => {
         const { deleteEntity } = await import('@actorlog/stateful-system')
-        const { knownEntity } = await import('@actorlog/operations/programs/known-entity')
+        const { knownEntity } = await import('@actorlog/operations/programs')
         await knownEntity(client, request.body.kind, request.body.id, call)
         const { isAnswered } = await deleteEntity(client, request.body.kind, request.body.id, call)
         return { done: isAnswered }

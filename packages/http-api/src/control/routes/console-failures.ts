@@ -2,7 +2,7 @@
 
 import { processorNames } from '@actorlog/client/library-topics'
 import type { FailuresView, RecordAddress } from '@actorlog/console'
-import { callText } from '@actorlog/operations/programs/entity-values'
+import { callText } from '@actorlog/operations/programs'
 import type { FailureTools } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { HttpError } from '../http-error.ts'

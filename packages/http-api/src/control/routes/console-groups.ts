@@ -12,15 +12,21 @@ import type {
 } from '@actorlog/console'
 import { isFound } from '@actorlog/console/name-search'
 import { pageOf } from '@actorlog/console/paging'
-import { blockedText, blockedWork, possibleGroups } from '@actorlog/operations/groups/blocked-work'
-import { groupLagFields, WHOLE_LAG } from '@actorlog/operations/groups/lag'
-import { expectOwnOffsets } from '@actorlog/operations/groups/program-group'
-import { type Chosen, type Goal, seekGroup } from '@actorlog/operations/groups/seek'
-import { readersOf } from '@actorlog/operations/groups/topic-readers'
-import { partitionName } from '@actorlog/operations/partitions/partition-name'
-import { wrongTimeUnit } from '@actorlog/operations/records/time-unit'
-import { deleteGroup } from '@actorlog/operations/topics/deletions'
-import { Unavailable } from '@actorlog/operations/unavailable'
+import { partitionName, Unavailable } from '@actorlog/operations'
+import {
+  blockedText,
+  blockedWork,
+  type Chosen,
+  expectOwnOffsets,
+  type Goal,
+  groupLagFields,
+  possibleGroups,
+  readersOf,
+  seekGroup,
+  WHOLE_LAG,
+} from '@actorlog/operations/groups'
+import { wrongTimeUnit } from '@actorlog/operations/records'
+import { deleteGroup } from '@actorlog/operations/topics'
 import * as v from 'valibot'
 import { deadLettersOf } from '../dead-letter-view.ts'
 import { HttpError } from '../http-error.ts'

@@ -1,7 +1,6 @@
 // The route of the console's page History.
 
-import { matches, namesOf } from '@actorlog/cluster-history/history/history-filter'
-import { historyRows } from '@actorlog/cluster-history/history/history-rows'
+import { historyRows, matches, namesOf } from '@actorlog/cluster-history/history'
 import type { HistoryView } from '@actorlog/console'
 import { suggestedNames } from '@actorlog/console/history-filter'
 import { pageOf } from '@actorlog/console/paging'

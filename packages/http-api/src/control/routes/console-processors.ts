@@ -2,7 +2,7 @@
 
 import type { Page, ProcessorKeyView, ProcessorSummary, ProcessorView } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
-import type { WholeProcessor } from '@actorlog/operations/programs/processor-figures'
+import type { WholeProcessor } from '@actorlog/operations/programs'
 import * as v from 'valibot'
 import { type ClientContext, type Route, route } from '../route.ts'
 import { failureRoutes } from './console-failures.ts'
@@ -22,7 +22,7 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
         request,
         async (client, _call, partial): Promise<Page<ProcessorSummary>> => {
           const { listProcessors } = await import('@actorlog/stateful-system')
-          const { describeWhole } = await import('@actorlog/operations/programs/processor-figures')
+          const { describeWhole } = await import('@actorlog/operations/programs')
           const names = await listProcessors(client, partial.items())
           const shown = pageOf(names, request.query.page, PROCESSORS_PER_PAGE)
           const all = shown.items.map((name) => describeWhole(client, name, partial))
@@ -37,7 +37,7 @@ export const consoleProcessorRoutes: readonly Route<ClientContext>[] = [
     query: v.object({ name: v.string(), page: pageNumber }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<ProcessorView> => {
-        const { describeWhole } = await import('@actorlog/operations/programs/processor-figures')
+        const { describeWhole } = await import('@actorlog/operations/programs')
         const { name, page } = request.query
         const found = await ofProgram('processor', client, name, () =>
           describeWhole(client, name, partial),

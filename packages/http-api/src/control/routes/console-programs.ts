@@ -2,12 +2,7 @@
 
 import type { Client } from '@actorlog/client'
 import type { OwnershipView, StoredView } from '@actorlog/console'
-import {
-  cutOff,
-  ownersOf,
-  scheduleText,
-  valueText,
-} from '@actorlog/operations/programs/entity-values'
+import { cutOff, ownersOf, scheduleText, valueText } from '@actorlog/operations/programs'
 import type { TimerDescription } from '@actorlog/stateful-system'
 
 export const ARGUMENTS_LENGTH_MAX = 200
@@ -44,8 +39,6 @@ export async function ofProgram<Result>(
   name: string,
   read: () => Promise<Result>,
 ): Promise<Result> {
-  const { ENTITIES, PROCESSORS, ofKnown } = await import(
-    '@actorlog/operations/programs/program-types'
-  )
+  const { ENTITIES, PROCESSORS, ofKnown } = await import('@actorlog/operations/programs')
   return await ofKnown(type === 'entity' ? ENTITIES : PROCESSORS, client, name, read())
 }

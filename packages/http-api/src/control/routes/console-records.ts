@@ -3,7 +3,7 @@
 import { stringifyBigints } from '@actorlog/bytes'
 import { ActorlogError, type RecordMetadata } from '@actorlog/client'
 import type { ProtoChoice } from '@actorlog/console'
-import { FORMATS } from '@actorlog/operations/records/deserializers'
+import { FORMATS } from '@actorlog/operations/records'
 import * as v from 'valibot'
 import type { WriteRequest } from '../../console/record-to-write.ts'
 import { producerFor } from '../../console/topic-producer.ts'

@@ -7,8 +7,8 @@ import {
   type PartialAnswer,
   type PartialCall,
   Unavailable,
-} from '@actorlog/operations/unavailable'
-import { ExplainedError } from '@actorlog/user-io/explained-error'
+} from '@actorlog/operations'
+import { ExplainedError } from '@actorlog/user-io'
 import * as v from 'valibot'
 import type { ConsoleContext } from '../../console/context.ts'
 import { HttpError } from '../http-error.ts'

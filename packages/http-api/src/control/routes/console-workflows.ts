@@ -10,14 +10,15 @@ import type {
   WorkflowSummary,
 } from '@actorlog/console'
 import { pageOf } from '@actorlog/console/paging'
-import { cutOff, valueText } from '@actorlog/operations/programs/entity-values'
 import {
+  cutOff,
   RUN_STATUSES,
   type RunAction,
   runRefusal,
   stepName,
+  valueText,
   waitingText,
-} from '@actorlog/operations/programs/workflow-values'
+} from '@actorlog/operations/programs'
 import type { WorkflowRun, WorkflowRunDescription, WorkflowStep } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { HttpError } from '../http-error.ts'
@@ -42,7 +43,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<Page<WorkflowSummary>> => {
         const { listWorkflows } = await import('@actorlog/stateful-system')
-        const { runsWithCounts } = await import('@actorlog/operations/programs/run-counts')
+        const { runsWithCounts } = await import('@actorlog/operations/programs')
         const shown = pageOf(
           await listWorkflows(client, partial.values()),
           request.query.page,
@@ -67,7 +68,7 @@ export const consoleWorkflowRoutes: readonly Route<ClientContext>[] = [
     }),
     handle: (request) =>
       withConsoleClient(request, async (client, _call, partial): Promise<WorkflowRunsView> => {
-        const { runsWithCounts } = await import('@actorlog/operations/programs/run-counts')
+        const { runsWithCounts } = await import('@actorlog/operations/programs')
         const { workflow, status, page } = request.query
         const limit = RUNS_PER_PAGE
         const read = (at: number) =>

@@ -1,12 +1,12 @@
 // The routes with which a test fixture learns what the clients of one test have done.
 
-import { sumOfOutcomes } from '@actorlog/cluster-history/facts/outcome'
 import {
   outcomeJson,
+  sumOfOutcomes,
   testHistoryText,
   testText,
-} from '@actorlog/cluster-history/facts/outcome-text'
-import { END_LINES, historyJson } from '@actorlog/cluster-history/history/history-text'
+} from '@actorlog/cluster-history/facts'
+import { END_LINES, historyJson } from '@actorlog/cluster-history/history'
 import * as v from 'valibot'
 import { type FactsContext, type Route, route } from '../route.ts'
 

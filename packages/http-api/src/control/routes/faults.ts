@@ -1,7 +1,6 @@
 // The routes that inject, list and heal faults.
 
-import { type Fault, infoOf } from '@actorlog/fault-injector/fault'
-import { type Faults, faultsOf } from '@actorlog/fault-injector/faults'
+import { type Fault, type Faults, faultsOf, infoOf } from '@actorlog/fault-injector'
 import * as v from 'valibot'
 import { HttpError } from '../http-error.ts'
 import { type Route, route } from '../route.ts'

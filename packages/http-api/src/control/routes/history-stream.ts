@@ -2,9 +2,7 @@
 
 import type { Cluster, HistoryEvent } from '@actorlog/broker'
 import { onAbort } from '@actorlog/client'
-import { type HistoryFilter, matches } from '@actorlog/cluster-history/history/history-filter'
-import { omission } from '@actorlog/cluster-history/history/history-line'
-import { eventJson } from '@actorlog/cluster-history/history/history-text'
+import { eventJson, type HistoryFilter, matches, omission } from '@actorlog/cluster-history/history'
 import * as v from 'valibot'
 import { jsonLinesFrom, jsonLinesType } from '../json-lines.ts'
 import { type Route, route } from '../route.ts'

@@ -1,7 +1,6 @@
 // The route that returns what the brokers have done for clients.
 
-import { matches } from '@actorlog/cluster-history/history/history-filter'
-import { historyJson, historyLines } from '@actorlog/cluster-history/history/history-text'
+import { historyJson, historyLines, matches } from '@actorlog/cluster-history/history'
 import { isWithin } from '@actorlog/console/history-filter'
 import * as v from 'valibot'
 import { type Route, route } from '../route.ts'

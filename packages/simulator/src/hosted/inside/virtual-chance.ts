@@ -2,7 +2,7 @@
 // seed of the run.
 import crypto from 'node:crypto'
 import type { Random } from '@actorlog/io-interfaces'
-import { timedUuid } from '@actorlog/io-node/sources/chance'
+import { timedUuid } from '@actorlog/io-node/sources'
 
 const UUID_VERSION = 0x40
 const UUID_VARIANT = 0x80

@@ -1,8 +1,6 @@
 // Makes all of a program's clocks show the simulation's time.
 import { performance } from 'node:perf_hooks'
-import { dateWith } from '@actorlog/io-node/sources/clocks'
-import { current } from '@actorlog/io-node/sources/current'
-import { wrapSources } from '@actorlog/io-node/sources/wrapped'
+import { current, dateWith, wrapSources } from '@actorlog/io-node/sources'
 import type { OutsideWorld } from './outside-world.ts'
 
 const RealDate = Date

@@ -2,7 +2,7 @@
 // follow from it have run; meanwhile the global timers and clocks are those of the process whose turn it is.
 import { setImmediate } from 'node:timers'
 import type { ClientDoors } from '@actorlog/client'
-import { current } from '@actorlog/io-node/sources/current'
+import { current } from '@actorlog/io-node/sources'
 import { type TimerFunctions, timerFunctions } from '../../hosted/inside/virtual-timers.ts'
 
 /** A process may begin in a turn, where `Date` is a proxy whose `now` would be taken for the original. */

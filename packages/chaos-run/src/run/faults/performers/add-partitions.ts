@@ -1,6 +1,6 @@
 // The fault `add-partitions`: topics grow, and the application must find their new partitions.
 import { errorCodes, errorOf } from '@actorlog/protocol'
-import { createPartitionsApi } from '@actorlog/protocol/client/37-create-partitions'
+import { createPartitionsApi } from '@actorlog/protocol/client'
 import { withClient } from '../../runner/harness-client.ts'
 import { deploy, GRACE_MS } from './deployment.ts'
 import type { Performer } from './performer.ts'

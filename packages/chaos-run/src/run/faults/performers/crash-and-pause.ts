@@ -1,7 +1,6 @@
 // The faults `crash-client` and `pause-client`, each inside a window of the application.
 
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { Aim, PlannedFault } from '@actorlog/chaos/plan'
 import type { Origin } from '../../../tap/events.ts'
 import type { ApplicationRunner } from '../../runner/runner.ts'
 import { AIM_WAIT_MS, aimOf } from '../aim.ts'

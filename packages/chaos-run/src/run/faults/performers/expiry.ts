@@ -1,7 +1,6 @@
 // The fault `expiry`: hours or days pass within a second. The brokers' clocks move and their own rules decide what
 // expires, so that only what the application has asked for, or what Kafka's defaults imply, can happen.
-import type { Aim } from '@actorlog/chaos/plan/application'
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { Aim, PlannedFault } from '@actorlog/chaos/plan'
 import type { ApplicationRunner } from '../../runner/runner.ts'
 import { AIM_WAIT_MS } from '../aim.ts'
 import type { Action } from '../windows.ts'

@@ -1,5 +1,5 @@
 // What the file of each fault of the application provides.
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
+import type { PlannedFault } from '@actorlog/chaos/plan'
 import type { Origin } from '../../../tap/events.ts'
 import type { ApplicationRunner } from '../../runner/runner.ts'
 

@@ -1,7 +1,7 @@
 // The faults of services: when each begins, and how long it lasts.
 
-import type { PlannedFault } from '@actorlog/chaos/plan/plan'
-import type { Removal } from '@actorlog/chaos/world/hook'
+import type { PlannedFault } from '@actorlog/chaos/plan'
+import type { Removal } from '@actorlog/chaos/world'
 import { seconds } from '@actorlog/io-interfaces/wording'
 import { type Outage, outageText } from '../../../facts/trials.ts'
 import { isWork } from '../../inputs/polls.ts'

@@ -1,6 +1,6 @@
 // Finds a consumer that stops at an error of its group.
 
-import { ERROR_STEPS } from '@actorlog/chaos/faults/application/survivable-errors'
+import { ERROR_STEPS } from '@actorlog/chaos/faults/application'
 import { amidTraffic, isFromTopic } from '../dangers.ts'
 import { errors, moment } from '../moments.ts'
 import { commits } from '../needs.ts'

@@ -1,6 +1,6 @@
 // Errors of the group wait, since a rebalance would deliver a record again whose send was given up.
 
-import { ERROR_STEPS } from '@actorlog/chaos/faults/application/survivable-errors'
+import { ERROR_STEPS } from '@actorlog/chaos/faults/application'
 import { amidTraffic } from '../dangers.ts'
 import { errors, moment } from '../moments.ts'
 import type { BatteryStep } from '../step.ts'

@@ -1,5 +1,5 @@
 // Refuses sends for longer than the clients with a limited number of retries go on.
-import type { ScenarioFault } from '@actorlog/chaos/scenario/scenario'
+import type { ScenarioFault } from '@actorlog/chaos/scenario'
 import { isAcknowledged } from '../../../tap/sends.ts'
 import { isToTopic, sendsAt } from '../dangers.ts'
 import { moment } from '../moments.ts'

@@ -1,6 +1,6 @@
 // Finds a client that does not survive an error at its start.
 
-import { ERROR_STEPS } from '@actorlog/chaos/faults/application/survivable-errors'
+import { ERROR_STEPS } from '@actorlog/chaos/faults/application'
 import { beforeWork } from '../dangers.ts'
 import { errors, moment, own } from '../moments.ts'
 import { commits } from '../needs.ts'

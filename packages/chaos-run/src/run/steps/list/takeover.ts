@@ -1,5 +1,5 @@
 // Finds work that is safe to repeat, but not to do twice at the same time, such as a look before an insert.
-import type { Aim } from '@actorlog/chaos/plan/application'
+import type { Aim } from '@actorlog/chaos/plan'
 import { takenOver } from '../../faults/performers/takeover.ts'
 import { instanceOf, isFromTopic, readsOf } from '../dangers.ts'
 import { atEachCall, moment, own } from '../moments.ts'

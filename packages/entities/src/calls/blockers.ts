@@ -1,8 +1,8 @@
 // The message that blocks an entity, as its waiting askers learn of it. Such a notice is a record of the kind's replies
 // whose key no call has, and whose value is a Blocker, or empty once the message is done. Pure.
 
-import { WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages/topics'
-import { decodeValue } from '@actorlog/stateful-engine/state/values'
+import { WORKFLOW_PREFIX } from '@actorlog/stateful-engine/messages'
+import { decodeValue } from '@actorlog/stateful-engine/state'
 
 /** The first message of an entity, which waits for its next attempt or for other code. */
 export interface Blocker {

@@ -1,0 +1,15 @@
+// What a command is made of: its options, connection, output and errors. Kafka's scripts are built from these too.
+
+export { CommandError, usageError } from './command-error.ts'
+export { Properties } from './connection/properties.ts'
+export { readClientProperties, readJavaProperties } from './connection/properties-file.ts'
+export type { Cutoff } from './cutoff.ts'
+export { exitCodes } from './exit-codes.ts'
+export { type Globals, globalsOf, isCommonOption, wholeNumber } from './globals.ts'
+export { splitLines } from './input/split.ts'
+export { BatchedOutput, type Line } from './output/batched-output.ts'
+export { errorText } from './output/error-report.ts'
+export { plainLogText } from './output/log-text.ts'
+export { warnAlways, warner } from './output/warning.ts'
+export { refuse } from './partial-answer.ts'
+export { withClient } from './session.ts'

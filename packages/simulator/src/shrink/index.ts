@@ -1,0 +1,3 @@
+// Shrinks a failing run.
+export { shrink } from './shrink.ts'
+export type { Replay } from './shrinking.ts'
