@@ -1,7 +1,7 @@
 // Dead letters and blocked messages, as the command line and the console's routes list, retry and skip them.
 import { join } from 'node:path'
 import { Cluster } from '@actorlog/cluster-api'
-import { entity, System } from '@actorlog/stateful-system'
+import { entity, StatefulSystem } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -30,7 +30,7 @@ const order = entity('order', {
 
 const folder = t.testdir()
 const cluster = await Cluster.start({ port: 'auto', console: true })
-let system = await System.start({ workers: 0, cluster })
+let system = await StatefulSystem.start({ workers: 0, cluster })
 t.teardown(async () => {
   await system.close()
   await cluster.close()
@@ -85,7 +85,7 @@ t.test('what was dealt with stays so in a copy, whose offsets differ', async (t)
   t.match((await run('snapshot', 'save', file, '--json')).json(), [{ consistent: true }])
   await run('snapshot', 'restore', file, '--yes')
   t.match(await listed(), [{ id: 'ada', args: [1] }, { args: [2] }, { id: ODD }])
-  system = await System.start({ workers: 0, cluster })
+  system = await StatefulSystem.start({ workers: 0, cluster })
   system.watch(() => {})
   await system.run(order)
 })
@@ -151,7 +151,7 @@ t.test('a retry or skip that no process has taken is listed as pending', async (
   for (const verb of ['skip', 'retry']) await run('entity', verb, 'order', 'gus')
   t.match(await listed('order', 'gus'), [{ status: 'retrying', pending: 'skip' }])
   isDown = false
-  system = await System.start({ workers: 0, cluster })
+  system = await StatefulSystem.start({ workers: 0, cluster })
   system.watch(() => {})
   await system.run(order)
   t.strictSame([await paid('fay'), await paid('gus'), await statuses()], [[7n], [], null])

@@ -1,7 +1,7 @@
 // One kind of entity, as the command line, the console and /metrics show it.
 
 import { Cluster } from '@actorlog/cluster-api'
-import { entity, System } from '@actorlog/stateful-system'
+import { entity, StatefulSystem } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -21,7 +21,7 @@ const cart = entity('cart', {
 })
 
 const cluster = await Cluster.start({ port: 'auto', console: true })
-const system = await System.start({ workers: 0, cluster })
+const system = await StatefulSystem.start({ workers: 0, cluster })
 t.teardown(async () => {
   await system.close()
   await cluster.close()
@@ -99,7 +99,7 @@ t.test('ids are listed in pages, and an entity is deleted', async (t) => {
 
 t.test('without a process the state stays readable, and the backlog grows', async (t) => {
   await system.close()
-  await using caller = await System.start({ workers: 0, cluster })
+  await using caller = await StatefulSystem.start({ workers: 0, cluster })
   for (const item of ['a', 'b', 'c']) await caller.entity(cart, 'ada').tell.forget(item)
   t.match((await run('entity', 'get', 'cart', 'ada')).stdout, /'tea' => /)
   const lines = (await (await get('/metrics')).text()).split('\n')

@@ -1,7 +1,7 @@
 // A change of the offsets of a processor, an entity or a workflow would have no effect, so our commands refuse it.
 
 import { Cluster } from '@actorlog/cluster-api'
-import { entity, processor, System, workflow } from '@actorlog/stateful-system'
+import { entity, processor, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -18,7 +18,7 @@ const offsetsOf = async (group: string) =>
 await cluster.admin.createTopics({ name: 'orders', partitions: 2 })
 await cluster.producer().send('orders', { partition: 1, key: 'cart', value: 'tea' })
 {
-  await using system = await System.start({ workers: 0, cluster })
+  await using system = await StatefulSystem.start({ workers: 0, cluster })
   const account = entity('account', { partitions: 2, on: { open() {} } })
   const trip = workflow('trip', { partitions: 1, async run() {} })
   await Promise.all([system.run(account), system.run(trip)])

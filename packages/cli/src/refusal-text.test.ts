@@ -1,13 +1,13 @@
 // A journal holds the text of a refusal, and commands show it redacted.
 import { Cluster } from '@actorlog/cluster-api'
 import { RefusalError } from '@actorlog/runtime/actors'
-import { System, workflow } from '@actorlog/stateful-system'
+import { StatefulSystem, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
 t.test('no command shows the secret of a refusal', async (t) => {
   await using cluster = await Cluster.start({ brokers: 1, port: 'auto' })
-  await using system = await System.start({ workers: 0, cluster })
+  await using system = await StatefulSystem.start({ workers: 0, cluster })
   system.watch(() => {})
   const refuse = (): never => {
     throw Object.assign(new RefusalError('wrong password=hunter2'), { auth: 'hunter2' })

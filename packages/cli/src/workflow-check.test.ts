@@ -10,7 +10,7 @@ import {
   acceptDifferences,
   checkWorkflow,
   readEntity,
-  System,
+  StatefulSystem,
   type WorkflowDefinition,
 } from '@actorlog/stateful-system'
 import t from 'tap'
@@ -20,7 +20,7 @@ t.setTimeout(120_000)
 
 const folder = mkdtempSync(join(tmpdir(), 'actorlog-check-'))
 const cluster = await Cluster.start({ brokers: 1, port: 'auto' })
-const system = await System.start({ workers: 0, cluster })
+const system = await StatefulSystem.start({ workers: 0, cluster })
 system.watch(() => {})
 t.teardown(async () => {
   await system.close()

@@ -1,7 +1,7 @@
 // The runs of one workflow, as the command line and the console's routes show and change them.
 import { eventually } from '@actorlog/assert/eventually'
 import { Cluster } from '@actorlog/cluster-api'
-import { System, workflow } from '@actorlog/stateful-system'
+import { StatefulSystem, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -29,7 +29,7 @@ const order = workflow('order', {
 })
 
 const cluster = await Cluster.start({ port: 'auto', console: true })
-const system = await System.start({ workers: 0, cluster })
+const system = await StatefulSystem.start({ workers: 0, cluster })
 system.watch(() => {})
 t.teardown(async () => {
   await system.close()

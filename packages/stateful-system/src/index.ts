@@ -108,5 +108,10 @@ export {
   type GroupProgram,
   programOfGroup,
 } from './program-groups.ts'
-export { System, type SystemOptions, type SystemPage, type SystemView } from './system.ts'
+export {
+  StatefulSystem,
+  type StatefulSystemOptions,
+  type SystemPage,
+  type SystemView,
+} from './system.ts'
 export { unfinishedWork } from './unfinished-work.ts'

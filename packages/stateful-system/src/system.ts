@@ -8,14 +8,14 @@ import type { Caller } from '@actorlog/entities'
 import type { EntityIdOptions, EntityIdPage } from '@actorlog/entities/tools'
 import type { ProcessorDefinition, ProcessorReader, StateReader } from '@actorlog/processors'
 import {
-  System as ActorSystem,
-  type SystemOptions as ActorSystemOptions,
   type SystemView as ActorSystemView,
   checkInteger,
   checkKeys,
   type InspectOptions,
   invalid,
   messageOf,
+  PlainSystem,
+  type PlainSystemOptions,
   SYSTEM_OPTIONS,
   type SystemParts,
   startParts,
@@ -56,7 +56,7 @@ export interface SystemPage {
 }
 
 /** Options of `System.start`. */
-export interface SystemOptions extends ActorSystemOptions {
+export interface StatefulSystemOptions extends PlainSystemOptions {
   /**
    * The result of `Cluster.start` or `Cluster.connect`. Durable actors, entities and processors need it. Close the
    * system before the cluster.
@@ -75,8 +75,8 @@ export interface SystemView extends ActorSystemView {
   readonly programs: readonly ProgramView[]
 }
 
-/** Actors and the threads they run on. Leaving an `await using` block closes it. */
-export class System extends ActorSystem {
+/** A system that also runs entities, workflows, processors and durable actors, on a cluster. */
+export class StatefulSystem extends PlainSystem {
   readonly #members = new Map<string, Member>()
   /** By member, for a system with a state directory that has not warned of the limit on open files. */
   #partitionsOnDisk: Map<string, number> | undefined
@@ -86,13 +86,13 @@ export class System extends ActorSystem {
   readonly #readers = new WeakMap<object, StateReader>()
 
   /** Resolves when all worker threads are running. */
-  static override start(options: SystemOptions = {}): Promise<System> {
-    return System.open(options, [], (parts) => new System(parts))
+  static override start(options: StatefulSystemOptions = {}): Promise<StatefulSystem> {
+    return StatefulSystem.open(options, [], (parts) => new StatefulSystem(parts))
   }
 
   /** The start of a subclass too, which takes the options `further` itself. */
-  protected static async open<Made extends System>(
-    options: SystemOptions,
+  protected static async open<Made extends StatefulSystem>(
+    options: StatefulSystemOptions,
     further: readonly string[],
     make: (parts: SystemParts) => Made,
   ): Promise<Made> {

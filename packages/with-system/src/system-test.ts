@@ -14,7 +14,7 @@ import type { ActorEvent, Interceptor, ServiceProvider } from '@actorlog/runtime
 import type {
   EntityDefinition,
   ProcessorDefinition,
-  System,
+  StatefulSystem,
   WorkflowDefinition,
 } from '@actorlog/stateful-system'
 
@@ -63,7 +63,7 @@ export interface SystemTestOptions {
 /** The argument of a test. Its functions can be destructured. */
 export interface TestSystem {
   /** The test's own system, which no fault kills. It calls the entities that the other processes run. */
-  readonly system: System
+  readonly system: StatefulSystem
   /** The test's own client, for `producer()`, `consumer()` and `admin`. */
   readonly cluster: Client
   /** What `system.watch` has reported in all processes. */

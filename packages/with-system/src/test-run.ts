@@ -16,7 +16,7 @@ import {
   SimWorld,
   unexpectedError,
 } from '@actorlog/simulator/world'
-import { System } from '@actorlog/stateful-system'
+import { StatefulSystem } from '@actorlog/stateful-system'
 import { WRITE } from './draw-faults.ts'
 import { GuardedTurns, type RunGlobals, resumedOutside } from './guarded-turns.ts'
 import { HandlerErrors } from './handler-errors.ts'
@@ -96,7 +96,7 @@ export class TestRun implements RunState {
   readonly #faults: string[] = []
   readonly #handlerErrors = new HandlerErrors()
   readonly #outcomes: CommittedOutcomes | undefined
-  #hosts: readonly Service<System>[] = []
+  #hosts: readonly Service<StatefulSystem>[] = []
   /** The client of the test's own process, which is the first. */
   #own: number | undefined
   #hasBegun = false
@@ -227,11 +227,11 @@ export class TestRun implements RunState {
 
   #startHosts(): void {
     if (this.#hosts.length > 0 || this.definitions.length === 0) return
-    const start = (): Service<System> => new Service(this.#stage, (its) => this.#host(its))
+    const start = (): Service<StatefulSystem> => new Service(this.#stage, (its) => this.#host(its))
     this.#hosts = Array.from({ length: this.#settings.processes }, start)
   }
 
-  async #host(client: Client): Promise<System> {
+  async #host(client: Client): Promise<StatefulSystem> {
     const { stateDir } = this.#settings
     // A killed process keeps its files open, and runs of one seed have the same topic ids.
     const own = stateDir === undefined ? undefined : mkdtempSync(join(stateDir, 'process-'))
@@ -240,11 +240,11 @@ export class TestRun implements RunState {
     return system
   }
 
-  async #startSystem(cluster: Client, stateDir?: string): Promise<System> {
+  async #startSystem(cluster: Client, stateDir?: string): Promise<StatefulSystem> {
     const hasFaults = this.#settings.faults.length > 0 || this.#outcomes !== undefined
     const { askTimeoutMs = hasFaults ? FAULTY_ASK_MS : undefined, handlerTimeoutMs } =
       this.#settings
-    const system = await System.start({
+    const system = await StatefulSystem.start({
       workers: 0,
       cluster: {
         connection: {

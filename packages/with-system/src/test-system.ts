@@ -12,7 +12,7 @@ import {
   type ValueOf,
 } from '@actorlog/client'
 import { type ActorEvent, checkKeys, invalid, messageOf } from '@actorlog/runtime/actors'
-import { type RawRecord, RETRY_MS, readUpTo, type System } from '@actorlog/stateful-system'
+import { type RawRecord, RETRY_MS, readUpTo, type StatefulSystem } from '@actorlog/stateful-system'
 import { backlogOfProcessors, type Logs, type Progress, progressOf } from './progress.ts'
 import type { SkippingClock } from './skipping-clock.ts'
 import type { Runnable, TestSystem } from './system-test.ts'
@@ -54,7 +54,7 @@ export interface RunState {
 }
 
 interface Parts {
-  readonly system: System
+  readonly system: StatefulSystem
   readonly client: Client
   readonly state: RunState
 }

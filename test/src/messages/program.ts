@@ -1,5 +1,5 @@
 // The main thread's part of a plan. This is a user's code: it runs unchanged on real and on virtual threads.
-import { isAboutSpeed, type Ref, System } from '@actorlog/runtime/actors'
+import { isAboutSpeed, PlainSystem, type Ref } from '@actorlog/runtime/actors'
 import { note, noteEvent, type Phase } from './account.ts'
 import { block, echo, performerOf, type Stage, send, wait } from './performer.ts'
 import type { Message, Plan } from './plan.ts'
@@ -8,7 +8,7 @@ const POOL_ROUNDS = 3
 
 export async function runProgram(plan: Plan, account: SharedArrayBuffer): Promise<void> {
   const reached = (phase: Phase): void => void note(account, { type: 'phase', phase })
-  const system = await System.start({
+  const system = await PlainSystem.start({
     workers: plan.workers,
     blockedTimeout: '10m',
     // On virtual threads, no stack shows which module has made a definition.
@@ -61,7 +61,7 @@ export async function runProgram(plan: Plan, account: SharedArrayBuffer): Promis
   reached('closed')
 }
 
-async function usePool(system: System): Promise<void> {
+async function usePool(system: PlainSystem): Promise<void> {
   try {
     const pool: Ref = await system.pool(echo, 'echo')
     await Promise.allSettled([pool.ask.echo(1)])

@@ -27,7 +27,7 @@ const SECTIONS: readonly (readonly [title: string, paths: RegExp])[] = [
 const SIGNATURE_MAX = 110
 
 export function apiPage(): string {
-  const all = withOwnOptions(
+  const all = withInnerBases(
     merged(publicApi().filter((it) => it.comment !== '' || it.members.length > 0)),
   )
   const sections = SECTIONS.flatMap(([title]) => [
@@ -46,7 +46,7 @@ export function apiPage(): string {
   ])
 }
 
-/** A type that extends another of the same name, as `System` does, is shown once with the members of both. */
+/** A type that extends another of the same name, as `SystemView` does, is shown once with the members of both. */
 function merged(all: readonly Declared[]): Declared[] {
   const byTitle = new Map<string, Declared>()
   for (const it of all) {
@@ -66,24 +66,29 @@ function merged(all: readonly Declared[]): Declared[] {
   return [...byTitle.values()]
 }
 
-/** Options that users cannot import, and that only one type extends, are shown as that type's own. */
-function withOwnOptions(all: readonly Declared[]): Declared[] {
+/**
+ * Options and systems that users cannot import, and that only one type extends, are shown as that type's own. So
+ * `System` has the members of `StatefulSystem` and `PlainSystem`.
+ */
+function withInnerBases(all: readonly Declared[]): Declared[] {
   const names = (text: string, { name }: Declared): boolean => text.split('<')[0] === name
   const isBaseOf = (it: Declared, base: Declared): boolean =>
     it.bases.some((text) => names(text, base))
   const parts = all
-    .filter(({ name, exportedBy }) => name.endsWith('Options') && exportedBy.length === 0)
+    .filter(({ name, exportedBy }) => /(Options|System)$/.test(name) && exportedBy.length === 0)
     .filter((part) => all.filter((it) => isBaseOf(it, part)).length === 1)
-  return all
-    .filter((it) => !parts.includes(it))
-    .map((it) => {
-      const own = parts.filter((part) => isBaseOf(it, part))
-      return {
-        ...it,
-        bases: it.bases.flatMap((text) => own.find((part) => names(text, part))?.bases ?? text),
-        members: [...own.flatMap(({ members }) => members), ...it.members],
-      }
-    })
+  const whole = (it: Declared): Declared => {
+    const own = parts.filter((part) => isBaseOf(it, part)).map(whole)
+    const inherited = own
+      .flatMap(({ members }) => members)
+      .filter(({ name }) => it.members.every((member) => member.name !== name))
+    return {
+      ...it,
+      bases: it.bases.flatMap((text) => own.find((part) => names(text, part))?.bases ?? text),
+      members: it.isValue ? [...it.members, ...inherited] : [...inherited, ...it.members],
+    }
+  }
+  return all.filter((it) => !parts.includes(it)).map(whole)
 }
 
 function exportsOf(entry: string, all: readonly Declared[]): string {

@@ -3,7 +3,13 @@
 import { Cluster } from '@actorlog/broker'
 import { Client, fenceAndMark } from '@actorlog/client'
 import { isAboutSpeed } from '@actorlog/runtime/actors'
-import { describeEntityKind, entity, readEntity, readUpTo, System } from '@actorlog/stateful-system'
+import {
+  describeEntityKind,
+  entity,
+  readEntity,
+  readUpTo,
+  StatefulSystem,
+} from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network, WRITES } from './fixtures/network.ts'
@@ -61,11 +67,11 @@ async function stage(
   const cluster = await run(Cluster.start(host, CLUSTER_ID, { ...OPTIONS, properties: all }))
   const client = await run(Client.connect(cluster.bootstrapServers, { doors }))
   const counter = counterOf(partitions)
-  const started: { network: Network; actors: System }[] = []
+  const started: { network: Network; actors: StatefulSystem }[] = []
   const process = async () => {
     const network = new Network(doors)
     const connection = { bootstrap: cluster.bootstrapServers, options: { doors: network.doors } }
-    const actors = await run(System.start({ workers: 0, cluster: { connection } }))
+    const actors = await run(StatefulSystem.start({ workers: 0, cluster: { connection } }))
     actors.watch(() => {})
     started.push({ network, actors })
     const ask = (id = 'a') => actors.entity(counter, id).with({ timeout: '25s' }).ask

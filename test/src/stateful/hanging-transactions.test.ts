@@ -1,7 +1,7 @@
 // Transactions whose markers the coordinator skips, as Apache Kafka's can. In virtual time.
 import { Cluster } from '@actorlog/broker'
 import { Client, type ClientEvent, codec, topic } from '@actorlog/client'
-import { actor, entity, System } from '@actorlog/stateful-system'
+import { actor, entity, StatefulSystem } from '@actorlog/stateful-system'
 import t, { containing, type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network } from './fixtures/network.ts'
@@ -76,12 +76,12 @@ async function stage(t: Test, { oldProtocol = false, mayAlter = true, properties
   // Once the cluster has an ACL, it allows nothing else.
   if (!mayAlter)
     await run(client.admin.createAcls([{ ...onCluster, operation: 'describe-configs' }]))
-  const systems: System[] = []
+  const systems: StatefulSystem[] = []
   const process = async ({ runs = true } = {}) => {
     const network = new Network(doors)
     const options = { doors: network.doors, onEvent }
     const connection = { bootstrap: cluster.bootstrapServers, options }
-    const actors = await run(System.start({ workers: 0, cluster: { connection } }))
+    const actors = await run(StatefulSystem.start({ workers: 0, cluster: { connection } }))
     actors.watch(() => {})
     systems.push(actors)
     const running = runs ? actors.run(account) : undefined

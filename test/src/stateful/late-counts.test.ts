@@ -1,7 +1,7 @@
 // The warnings about late records add up to their true number, whatever becomes of a transaction. In virtual time.
 import { Cluster } from '@actorlog/broker'
 import { Client } from '@actorlog/client'
-import { type ProcessorDefinition, processor, System } from '@actorlog/stateful-system'
+import { type ProcessorDefinition, processor, StatefulSystem } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 import { Network } from './fixtures/network.ts'
@@ -46,7 +46,7 @@ async function stage(t: Test, definition: ProcessorDefinition = totals) {
   const start = async () => {
     const network = new Network({ ...doors, warn })
     const connection = { bootstrap: cluster.bootstrapServers, options: { doors: network.doors } }
-    const actors = await run(System.start({ workers: 0, cluster: { connection } }))
+    const actors = await run(StatefulSystem.start({ workers: 0, cluster: { connection } }))
     actors.watch(() => {})
     const job = await run(actors.run(definition))
     return { network, job, close: () => run(actors.close()) }

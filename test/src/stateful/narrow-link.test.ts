@@ -1,7 +1,7 @@
 // Processors, entities and workflows with a backlog behind a link of little bandwidth, in virtual time.
 import { Client, type ClientDoors } from '@actorlog/client'
 import type { Socket } from '@actorlog/io-interfaces'
-import { entity, processor, System, workflow } from '@actorlog/stateful-system'
+import { entity, processor, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import { runSystemTest } from '@actorlog/with-system'
 import t from 'tap'
 
@@ -24,7 +24,7 @@ interface Link {
 }
 
 interface Stage {
-  readonly system: System
+  readonly system: StatefulSystem
   /** Beside the brokers. */
   readonly near: Client
   /** Resolves with the seconds until `isDone`, or with `limit`. */
@@ -100,7 +100,7 @@ function behind(link: Link, partitions: number, body: (it: Stage) => Promise<voi
   return runSystemTest({ topics: [{ name: 'in', partitions }] }, async ({ cluster: near }) => {
     const doors = doorsBehind(near.doors, link)
     const cluster = await Client.connect(near.connection.bootstrap, { doors })
-    const system = await System.start({ workers: 0, cluster })
+    const system = await StatefulSystem.start({ workers: 0, cluster })
     const seconds = async (limit: number, isDone: () => boolean): Promise<number> => {
       let passed = 0
       for (; passed < limit && !isDone(); passed++)
@@ -198,7 +198,7 @@ t.test('entities work off their inbox at 100 kB/s', (t) =>
     const seen = new Set<number>()
     const on = { take: (_state: unknown, at: number, _text: string) => void seen.add(at) }
     const sink = entity('sink', { on })
-    const caller = await System.start({ workers: 0, cluster: near })
+    const caller = await StatefulSystem.start({ workers: 0, cluster: near })
     await Promise.all(
       Array.from({ length: 1000 }, (_, at) => caller.entity(sink, `e-${at}`).tell.take(at, VALUE)),
     )
@@ -217,7 +217,7 @@ t.test('workflows are restored and go on at 100 kB/s', (t) =>
         await this.step('note', () => void seen.add(at))
       },
     })
-    const former = await System.start({ workers: 0, cluster: near })
+    const former = await StatefulSystem.start({ workers: 0, cluster: near })
     const running = await former.run(waiter)
     await Promise.all(
       Array.from({ length: 1000 }, (_, at) =>

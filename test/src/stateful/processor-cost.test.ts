@@ -2,7 +2,7 @@
 import { promiseHooks } from 'node:v8'
 import { Cluster } from '@actorlog/broker'
 import { Client, codec, readUpTo, topic } from '@actorlog/client'
-import { processor, System } from '@actorlog/stateful-system'
+import { processor, StatefulSystem } from '@actorlog/stateful-system'
 import t from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 
@@ -30,7 +30,7 @@ const clock = { now: counted(doors.clock.now), timestamp: counted(doors.clock.ti
 // The readings of the processor and its client, without those of the runtime that times each call.
 const options = { doors: { ...doors, clock, actorTime: doors } }
 const connection = { bootstrap: cluster.bootstrapServers, options }
-const actors = await run(System.start({ workers: 0, cluster: { connection } }))
+const actors = await run(StatefulSystem.start({ workers: 0, cluster: { connection } }))
 actors.watch(() => {})
 t.teardown(async () => {
   await run(actors.close())

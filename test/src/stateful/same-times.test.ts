@@ -2,7 +2,7 @@
 import { Cluster } from '@actorlog/broker'
 import { Client, type ClientDoors } from '@actorlog/client'
 import { service } from '@actorlog/runtime/actors'
-import { actor, entity, processor, System, workflow } from '@actorlog/stateful-system'
+import { actor, entity, processor, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
 import { CLUSTER_ID, OPTIONS, until, world } from '../scenarios/fixtures/virtual-cluster.ts'
 
@@ -18,7 +18,7 @@ const PROPERTIES = {
 
 interface Stage {
   readonly client: Client
-  start(options?: Parameters<typeof System.start>[0]): Promise<System>
+  start(options?: Parameters<typeof StatefulSystem.start>[0]): Promise<StatefulSystem>
   /** Records the virtual time of an event, and gives how often it has happened. */
   note(what: string): number
   /** Resolves when that event is next noted. */
@@ -47,11 +47,11 @@ async function timelineOf(story: Story, beforeTimer = (): void => {}): Promise<T
   const client = await run(Client.connect(cluster.bootstrapServers, { doors }))
   const timeline: Timeline = []
   const waits = new Map<string, () => void>()
-  const systems: System[] = []
+  const systems: StatefulSystem[] = []
   const stage: Stage = {
     client,
     async start(options) {
-      const actors = await System.start({ ...options, workers: 0, cluster: client })
+      const actors = await StatefulSystem.start({ ...options, workers: 0, cluster: client })
       actors.watch((event) => stage.note(event.type))
       systems.push(actors)
       return actors

@@ -7,7 +7,7 @@ import {
   listEntityIds,
   listWorkflowRuns,
   processor,
-  System,
+  StatefulSystem,
   workflow,
 } from '@actorlog/stateful-system'
 import { runSystemTest } from '@actorlog/with-system'
@@ -19,7 +19,7 @@ const ROUND_TRIP_MS = 1200
 const VALUE = 'x'.repeat(100)
 
 interface Far {
-  readonly system: System
+  readonly system: StatefulSystem
   /** That of the system. */
   readonly client: Client
   /** Beside the brokers. */
@@ -65,7 +65,7 @@ function far(roundTripMs: number, body: (far: Far) => Promise<void>, brokers = 1
     const requests: string[] = []
     const onRequest = (api: string): void => void requests.push(api)
     const cluster = await Client.connect(near.connection.bootstrap, { doors, onRequest })
-    const system = await System.start({ workers: 0, cluster, askTimeout: '2m' })
+    const system = await StatefulSystem.start({ workers: 0, cluster, askTimeout: '2m' })
     const roundTrips = async (work: () => Promise<unknown>): Promise<number> => {
       const beganAt = doors.clock.now()
       await work()

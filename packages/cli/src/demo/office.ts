@@ -4,7 +4,7 @@
 import { setTimeout } from 'node:timers/promises'
 import { type Client, topic } from '@actorlog/client'
 import { codec } from '@actorlog/cluster-api/schemas'
-import { entity, System, workflow } from '@actorlog/stateful-system'
+import { entity, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import { nanoid } from 'nanoid'
 
 const TICK_MS = 2_000
@@ -63,7 +63,7 @@ export async function runOffice(
   await versionWith(FIELDS.slice(0, 2)).prepareEncode?.()
   const refunds = topic('refunds', { key: codec.string, value: versionWith(FIELDS) })
   const producer = client.producer({ transactionalId: 'refunds' })
-  const system = await System.start({ workers: 0, cluster: client })
+  const system = await StatefulSystem.start({ workers: 0, cluster: client })
   // The cluster may be gone by then, so it does not wait for its last commits.
   await using _closing = { [Symbol.asyncDispose]: () => system.close({ timeout: CLOSE_MS }) }
   // Its failures are there to be looked at in the console.

@@ -1,13 +1,10 @@
 // The system that users get: that of `@actorlog/stateful-system`, and the server of its page.
 
 import { checkInteger } from '@actorlog/runtime/actors'
-import {
-  type SystemOptions as StreamsOptions,
-  System as StreamsSystem,
-} from '@actorlog/stateful-system'
+import { StatefulSystem, type StatefulSystemOptions } from '@actorlog/stateful-system'
 
 /** Options of `System.start`. */
-export interface SystemOptions extends StreamsOptions {
+export interface SystemOptions extends StatefulSystemOptions {
   /**
    * Serves a live view of the system's actors at `system.consoleUrl`, on loopback and with a token. `true` chooses a
    * free port, and a number is the port.
@@ -16,7 +13,7 @@ export interface SystemOptions extends StreamsOptions {
 }
 
 /** Actors and the threads they run on. Leaving an `await using` block closes it. */
-export class System extends StreamsSystem {
+export class System extends StatefulSystem {
   /**
    * Resolves when all worker threads are running.
    *

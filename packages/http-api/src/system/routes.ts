@@ -3,7 +3,7 @@
 import type { Client } from '@actorlog/client'
 import type { StoredView } from '@actorlog/console'
 import type { ActorColumn, InspectOptions, SystemView } from '@actorlog/runtime/actors'
-import type { System } from '@actorlog/stateful-system'
+import type { StatefulSystem } from '@actorlog/stateful-system'
 import * as v from 'valibot'
 import { consoleFile } from '../console/files.ts'
 import { HttpError } from '../control/http-error.ts'
@@ -14,7 +14,7 @@ import type { SystemSampler } from './sampler.ts'
 
 /** What a route can reach. */
 export interface SystemContext {
-  readonly system: System
+  readonly system: StatefulSystem
   /** As `system.inspect()`, without the questions to the brokers. */
   readonly inspectActors: (options: InspectOptions) => Promise<SystemView>
   /** Rejects if the system has no cluster. */

@@ -1,6 +1,6 @@
 // The model service on `actorlog/actors`: the real library in a simulated process, with at most one planted bug.
 import { Client } from '@actorlog/client'
-import { actor, entity, processor, System, workflow } from '@actorlog/stateful-system'
+import { actor, entity, processor, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import type { Order } from './model-client.ts'
 import type { Surroundings } from './model-service.ts'
 import type { Shape } from './shape.ts'
@@ -30,7 +30,7 @@ export class LibraryService {
     const doors = process.takeTurns()
     await process.sleep(this.#shape.startMs)
     const cluster = await Client.connect(process.bootstrap, { doors })
-    const system = await System.start({ workers: 0, cluster })
+    const system = await StatefulSystem.start({ workers: 0, cluster })
     process.beforeExit.push(() => system.close())
     const [customer, billing] = [this.#entity(), this.#workflow()]
     const { library, input, listens } = this.#shape

@@ -9,7 +9,7 @@ import {
   type Ref,
   RefusalError,
 } from '@actorlog/runtime/actors'
-import { actor, System } from '@actorlog/stateful-system'
+import { actor, StatefulSystem } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { FaultInjector } from '../run/fault-injector.ts'
 import { passFor } from '../run/time.ts'
@@ -31,7 +31,7 @@ const MINUTE = 60_000
 /** What a function in a simulated process gets. */
 interface Parts {
   client: Client
-  system: System
+  system: StatefulSystem
   events: unknown[]
   sleep(minutes: number): Promise<void>
   outage(minutes: number): Promise<void>
@@ -76,7 +76,7 @@ async function simulated(given: object, body: (parts: Parts) => Promise<void>): 
       }
       process.run(async () => {
         const client = await process.connect()
-        const system = await System.start({ workers: 0, cluster: client })
+        const system = await StatefulSystem.start({ workers: 0, cluster: client })
         const events: unknown[] = []
         system.watch((event) => isAboutSpeed(event) || events.push(event))
         resolve(await work({ client, system, events, sleep, outage, fault, other: run }))

@@ -4,10 +4,10 @@ import {
   type ActorDefinition,
   actor,
   isPool,
+  PlainSystem,
   type PoolRef,
   type Ref,
   type RefOf,
-  System,
 } from '../index.ts'
 
 const counter = actor('counter', {
@@ -45,7 +45,7 @@ const cart = actor('cart', {
 
 const stateless = actor('stateless', { on: { double: (_, n: number) => n * 2 } })
 
-export async function checkPlainModule(system: System, url: URL): Promise<void> {
+export async function checkPlainModule(system: PlainSystem, url: URL): Promise<void> {
   const pool = await system.pool<typeof import('../fixtures/functions.ts')>(url, { size: 2 })
   expectTypeOf(pool.ask.add).toEqualTypeOf<(a: number, b: number) => Promise<number>>()
   expectTypeOf(pool.ask.worker).toEqualTypeOf<() => Promise<number>>()
@@ -56,7 +56,7 @@ export async function checkPlainModule(system: System, url: URL): Promise<void> 
 }
 
 export async function check(): Promise<void> {
-  await using system = await System.start({ workers: 2 })
+  await using system = await PlainSystem.start({ workers: 2 })
   const ref = await system.spawn(counter, 'cart-42')
   expectTypeOf(ref).toEqualTypeOf<RefOf<typeof counter>>()
   expectTypeOf(ref.ask.get()).toEqualTypeOf<Promise<bigint>>()
@@ -149,7 +149,7 @@ const strictHookFirst = actor('first', {
   on: { ring: (_, times: number) => times },
 })
 
-export async function checkLater<Value>(system: System, value: Value): Promise<Value> {
+export async function checkLater<Value>(system: PlainSystem, value: Value): Promise<Value> {
   const { ask } = await system.spawn(strict, 'a')
   expectTypeOf(ask.wait()).toEqualTypeOf<Promise<string>>()
   for await (const item of ask.items(1)) expectTypeOf(item).toEqualTypeOf<number>()
@@ -165,7 +165,7 @@ export async function genericReply<Value>(ref: Ref<{ get(): Value }>): Promise<V
   return fake.get()
 }
 
-export async function checkLookup(system: System): Promise<Pick<System, 'lookup'>> {
+export async function checkLookup(system: PlainSystem): Promise<Pick<PlainSystem, 'lookup'>> {
   let found = system.lookup(stateless, 'p')
   // @ts-expect-error it may be a single actor
   found?.route(1)

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
-import { type ActorEvent, codeOf, messageOf, System } from '../index.ts'
+import { type ActorEvent, codeOf, messageOf, PlainSystem } from '../index.ts'
 
 t.setTimeout(300_000)
 
@@ -36,7 +36,7 @@ const FILES = {
 async function setUp(t: Test, workers = 1) {
   const folder = t.testdir(FILES)
   const urlOf = (name: string) => pathToFileURL(join(folder, name))
-  const system = await System.start({ workers, askTimeout: '2m' })
+  const system = await PlainSystem.start({ workers, askTimeout: '2m' })
   t.teardown(() => system.close())
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))

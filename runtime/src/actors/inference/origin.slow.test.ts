@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import { WITH_LINKS } from '@actorlog/assert/wine-limits'
 import t, { type Test } from 'tap'
-import { type Ref, System } from '../index.ts'
+import { PlainSystem, type Ref } from '../index.ts'
 
 const LIBRARY = new URL('../index.ts', import.meta.url)
 const HEAD = `import { isActorThread } from '${LIBRARY}'; import { make, later } from '../make.mjs'
@@ -27,13 +27,13 @@ async function project(t: Test, files: Record<string, string>) {
   }
   const root = t.testdir({ 'make.mjs': MAKE, ...folders })
   t.capture(process, 'emitWarning')
-  const system = await System.start({ workers: 1 })
+  const system = await PlainSystem.start({ workers: 1 })
   t.teardown(() => system.close())
   let count = 0
   return {
     root,
     load: (path: string, query = '') => import(`${pathToFileURL(join(root, path))}${query}`),
-    async paidBy(definition: Parameters<System['spawn']>[0]) {
+    async paidBy(definition: Parameters<PlainSystem['spawn']>[0]) {
       const till = await system.spawn(definition, `${count++}`, { input: undefined as never })
       return await (till as Ref<{ pay(): string }>).ask.pay()
     },
@@ -60,10 +60,10 @@ for (const [title, code] of Object.entries({
   })
 
 t.test('a module spawns a second definition before it has made its export', async (t) => {
-  const code = `import { System } from '${LIBRARY}'
+  const code = `import { PlainSystem } from '${LIBRARY}'
 export let paid
 if (!isActorThread()) {
-  const system = await System.start({ workers: 1 })
+  const system = await PlainSystem.start({ workers: 1 })
   paid = await (await system.spawn(make(module, 'fake'), 'a')).ask.pay()
   await system.close()
 }

@@ -4,13 +4,16 @@ import { EventEmitter, once } from 'node:events'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import t, { type Test } from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
-import { type ActorEvent, actor, type Ref, System } from '../index.ts'
+import { type ActorEvent, actor, PlainSystem, type Ref } from '../index.ts'
 
 /** On a busy machine, a signal may show the time limit before its handler can listen. The report always comes later. */
 const reports = new EventEmitter()
 
-async function start(t: Test, options = {}): Promise<{ system: System; events: ActorEvent[] }> {
-  const system = await System.start({ workers: 0, askTimeout: '10s', ...options })
+async function start(
+  t: Test,
+  options = {},
+): Promise<{ system: PlainSystem; events: ActorEvent[] }> {
+  const system = await PlainSystem.start({ workers: 0, askTimeout: '10s', ...options })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   system.watch(({ type }) => reports.emit(type))

@@ -3,13 +3,13 @@
 import { EventEmitter, once } from 'node:events'
 import t, { type Test } from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
-import { type ActorContext, type ActorEvent, actor, System } from '../index.ts'
+import { type ActorContext, type ActorEvent, actor, PlainSystem } from '../index.ts'
 
 const leaf = actor('leaf', { on: {} })
 
 /** The work with a name calls `probe` when the test says so. */
 async function start(t: Test, probe: (context: ActorContext) => unknown) {
-  const system = await System.start({ workers: 0 })
+  const system = await PlainSystem.start({ workers: 0 })
   t.teardown(() => system.close({ timeout: 0 }))
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
@@ -98,7 +98,7 @@ for (const form of ['promise', 'callback', 'afterAwait'] as const)
   })
 
 t.test("a handler's callback in an older loop keeps the handler's call", async (t) => {
-  const system = await System.start({ workers: 0 })
+  const system = await PlainSystem.start({ workers: 0 })
   system.watch(() => {})
   t.teardown(() => system.close({ timeout: 0 }))
   const queue = new EventEmitter()

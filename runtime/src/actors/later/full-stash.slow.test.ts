@@ -5,10 +5,10 @@ import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { STASH_SURPLUS_MAX } from '../api/options.ts'
 import { desk } from '../fixtures/later.ts'
-import { type ActorEvent, actor, System } from '../index.ts'
+import { type ActorEvent, actor, PlainSystem } from '../index.ts'
 
 t.setTimeout(300_000)
-const system = await System.start({ workers: 1, askTimeout: '4m' })
+const system = await PlainSystem.start({ workers: 1, askTimeout: '4m' })
 const events: ActorEvent[] = []
 system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(() => system.close())

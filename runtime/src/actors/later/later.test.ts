@@ -4,9 +4,9 @@ import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { desk } from '../fixtures/later.ts'
-import { type ActorEvent, actor, type SpawnOptions, System } from '../index.ts'
+import { type ActorEvent, actor, PlainSystem, type SpawnOptions } from '../index.ts'
 
-const system = await System.start({ workers: 1 })
+const system = await PlainSystem.start({ workers: 1 })
 const events: ActorEvent[] = []
 system.watch((event) => isAboutSpeed(event) || events.push(event))
 t.teardown(() => system.close())

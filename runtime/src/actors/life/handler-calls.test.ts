@@ -2,14 +2,14 @@
 import { rejects } from 'node:assert/strict'
 import { AsyncLocalStorage } from 'node:async_hooks'
 import t from 'tap'
-import { type ActorError, actor, System } from '../index.ts'
+import { type ActorError, actor, PlainSystem } from '../index.ts'
 
 const never = () => new Promise<never>(() => {})
 
 t.test("no handler or hook sees another caller's context", async (t) => {
   const request = new AsyncLocalStorage<string>()
   t.teardown(() => request.disable())
-  await using system = await request.run('starter', () => System.start({ workers: 0 }))
+  await using system = await request.run('starter', () => PlainSystem.start({ workers: 0 }))
   const audit = actor('audit', {
     state: () => ({ atStart: request.getStore() }),
     on: {
@@ -30,7 +30,7 @@ t.test("no handler or hook sees another caller's context", async (t) => {
 })
 
 t.test('a handler or hook that never settles fails its actor', async (t) => {
-  await using system = await System.start({ workers: 0, handlerTimeout: '20ms' })
+  await using system = await PlainSystem.start({ workers: 0, handlerTimeout: '20ms' })
   const failed: string[] = []
   system.watch((event) => event.type === 'actorFailed' && failed.push(event.handler))
   const isTimeout = (error: ActorError) =>
@@ -51,7 +51,7 @@ t.test('a handler or hook that never settles fails its actor', async (t) => {
 })
 
 t.test('a module that never finishes loading fails the spawn', async () => {
-  await using system = await System.start({ workers: 1, handlerTimeout: 20, askTimeout: 20 })
+  await using system = await PlainSystem.start({ workers: 1, handlerTimeout: 20, askTimeout: 20 })
   const module = 'data:text/javascript,await new Promise(() => {})'
   await rejects(system.spawn(actor('stuck', { module, on: {} }), 'a'), {
     code: 'ACTOR_HANDLER_TIMEOUT',

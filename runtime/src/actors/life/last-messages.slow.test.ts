@@ -1,7 +1,7 @@
 // The news of a stop or a restart comes behind all that the actor had sent.
 import t from 'tap'
 import { counter, type Errand, sender } from '../fixtures/senders.ts'
-import { actor, System } from '../index.ts'
+import { actor, PlainSystem } from '../index.ts'
 
 t.setTimeout(300_000)
 
@@ -21,7 +21,7 @@ for (const [workers, from, at] of [
   [2, 1, 2],
 ] as const)
   t.test(`from thread ${from} to thread ${at}, with ${workers} workers`, async (t) => {
-    await using system = await System.start({ workers })
+    await using system = await PlainSystem.start({ workers })
     system.watch(() => {})
     let id = 0
     const spawnCounter = () =>
@@ -59,7 +59,7 @@ for (const [workers, from, at] of [
   })
 
 t.test('a full mailbox holds up no news, and still holds back its senders', async (t) => {
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const ref = await system.spawn(sender, 's')
   let accepted = 0
   const waiter = actor('waiter', {

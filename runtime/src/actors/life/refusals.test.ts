@@ -4,13 +4,13 @@ import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { refusing } from '../fixtures/refusing.ts'
-import { type ActorEvent, type Ref, RefusalError, System } from '../index.ts'
+import { type ActorEvent, PlainSystem, type Ref, RefusalError } from '../index.ts'
 
 const WAYS = ['now', 'later', 'deferred', 'rejected']
 const REFUSAL = { name: 'RefusalError', code: 'ACTOR_REFUSED', message: 'no' }
 
 async function start(workers: number) {
-  const system = await System.start({ workers })
+  const system = await PlainSystem.start({ workers })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   const ref: Ref = await system.spawn(refusing, 'a', { supervise: 'stop' })
@@ -74,7 +74,7 @@ for (const workers of [0, 1]) {
 
 t.test('without a listener, refused tells share a warning', async (t) => {
   const warnings = t.capture(process, 'emitWarning')
-  const system = await System.start({ workers: 0 })
+  const system = await PlainSystem.start({ workers: 0 })
   const ref: Ref = await system.spawn(refusing, 'a')
   for (let left = 3; left > 0; left--) void ref.tell.now()
   await system.close()

@@ -2,9 +2,9 @@
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { failing } from '../fixtures/later.ts'
-import { actor, type Ref, type Supervise, System } from '../index.ts'
+import { actor, PlainSystem, type Ref, type Supervise } from '../index.ts'
 
-const system = await System.start({ workers: 1 })
+const system = await PlainSystem.start({ workers: 1 })
 system.watch(() => {})
 t.teardown(() => system.close())
 const lines: string[] = []

@@ -1,7 +1,7 @@
 // Children's first turns keep a tree small, keep siblings in order, and let other actors run.
 import { eventually } from '@actorlog/assert/eventually'
 import t, { type Test } from 'tap'
-import { type ActorDefinition, actor, type Ref, System } from '../index.ts'
+import { type ActorDefinition, actor, PlainSystem, type Ref } from '../index.ts'
 import { ChildTurns } from './child-turns.ts'
 import { FirstTurns } from './first-turns.ts'
 import type { Task } from './run-queue.ts'
@@ -152,7 +152,7 @@ t.test('beside a slow actor, a tree waits for few of its turns', async (t) => {
 })
 
 /** Spawns the child of a new actor, so that the first turns of its own children may be held. */
-async function spawnBelow(system: System, definition: ActorDefinition): Promise<Ref> {
+async function spawnBelow(system: PlainSystem, definition: ActorDefinition): Promise<Ref> {
   const top = actor('top', {
     on: {
       async spawn() {
@@ -168,7 +168,7 @@ async function spawnBelow(system: System, definition: ActorDefinition): Promise<
 for (const when of ['later', 'in the same turn'])
   t.test(`children take their first turns before their parent fails ${when}`, async (t) => {
     useClock(t, () => 1)
-    await using system = await System.start({ workers: 0 })
+    await using system = await PlainSystem.start({ workers: 0 })
     system.watch(() => {})
     let sent = 0
     const mail = actor('mail', { on: { send: () => void sent++ } })
@@ -190,7 +190,7 @@ for (const when of ['later', 'in the same turn'])
 
 t.test('a tree of actors stays small, and its siblings begin in order', async (t) => {
   useClock(t, () => 1)
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   let [alive, most] = [0, 0]
   const misplaced: string[] = []
   const begun = new Map()
@@ -221,7 +221,7 @@ t.test('a tree of actors stays small, and its siblings begin in order', async (t
 t.test('beside slow work on the event loop, children get whole slices', async (t) => {
   let now = 0
   useClock(t, () => (now += 0.001))
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const child = actor('child', { on: { ping() {} } })
   let [isOn, turns] = [true, 0]
   const hog = () => {
@@ -247,7 +247,7 @@ t.test('beside slow work on the event loop, children get whole slices', async (t
 t.test('siblings restart in order, although some still wait for their first turns', async (t) => {
   let now = 0
   useClock(t, () => (now += 0.001))
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   system.watch(() => {})
   const ids = Array.from({ length: 5000 }, (_, at) => `${at}`)
   const starts: string[] = []

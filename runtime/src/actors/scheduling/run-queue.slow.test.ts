@@ -1,7 +1,7 @@
 // Orders and shares that programs rely on when their actors have one thread.
 import t from 'tap'
 import { nodeActorDoors } from '../../threads/node-actor-doors.ts'
-import { actor, System } from '../index.ts'
+import { actor, PlainSystem } from '../index.ts'
 import { RunQueue } from './run-queue.ts'
 
 const doorsWith = (now: () => number) => ({
@@ -38,7 +38,7 @@ for (const how of ['plain', 'async', 'deferred'] as const)
   t.test(`${how} handlers get whole turns beside an actor that uses up each slice`, async (t) => {
     let now = 0
     t.capture(performance, 'now', () => ++now / 10_000)
-    await using system = await System.start({ workers: 0 })
+    await using system = await PlainSystem.start({ workers: 0 })
     let [handled, steps] = [0, 0]
     const both = actor('both', {
       on: {
@@ -61,7 +61,7 @@ for (const how of ['plain', 'async', 'deferred'] as const)
   })
 
 t.test("a child's start and a handler's reactions come before later messages", async (t) => {
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const log: string[] = []
   const child = actor('child', { start: () => log.push('start'), on: {} })
   const parent = actor('parent', {
@@ -86,7 +86,7 @@ t.test("a child's start and a handler's reactions come before later messages", a
 
 t.test('endless jobs let the event loop run under a clock that stands still', async (t) => {
   t.capture(performance, 'now', () => 1)
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const pool = await system.pool(actor('member', { on: { async job() {} } }), 'p')
   let [jobs, hasTurned] = [0, false]
   const loop = async () => {

@@ -13,17 +13,17 @@ import { BEGUN, DONE, fates, GATE } from '../fixtures/fates.ts'
 import {
   type ActorError,
   type ActorEvent,
+  PlainSystem,
+  type PlainSystemOptions,
   type PoolOptions,
   type Ref,
-  System,
-  type SystemOptions,
   transfer,
 } from '../index.ts'
 
 const NEVER = Number.POSITIVE_INFINITY
 
-async function start(options: SystemOptions, isWatched = true) {
-  const system = await System.start(options)
+async function start(options: PlainSystemOptions, isWatched = true) {
+  const system = await PlainSystem.start(options)
   const events: ActorEvent[] = []
   if (isWatched) system.watch((event) => isAboutSpeed(event) || events.push(event))
   const words = new Int32Array(new SharedArrayBuffer(12))

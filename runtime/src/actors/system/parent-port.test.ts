@@ -3,11 +3,11 @@ import { on, once } from 'node:events'
 import type { Worker } from 'node:worker_threads'
 import t from 'tap'
 import { viewer } from '../fixtures/thread-view.ts'
-import { type Ref, System } from '../index.ts'
+import { PlainSystem, type Ref } from '../index.ts'
 
 t.test("parentPort carries the user's messages both ways, and nothing else", async (t) => {
   const started = once(process, 'worker')
-  const starting = System.start({ workers: 1 })
+  const starting = PlainSystem.start({ workers: 1 })
   const [worker] = (await started) as [Worker]
   const posted = on(worker, 'message')
   await using system = await starting
@@ -22,7 +22,7 @@ t.test("parentPort carries the user's messages both ways, and nothing else", asy
 })
 
 t.test('a thread whose parentPort is closed goes on, and its death is noticed', async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   const ref: Ref = await system.spawn(viewer, 'a')
   for (const method of ['removeAllListeners', 'unref', 'close'] as const) {
     await ref.ask['use'](method)

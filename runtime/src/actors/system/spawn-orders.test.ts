@@ -2,10 +2,10 @@
 import t from 'tap'
 import { BEGUN, starter } from '../fixtures/fates.ts'
 import { desk } from '../fixtures/later.ts'
-import { actor, System } from '../index.ts'
+import { actor, PlainSystem } from '../index.ts'
 
 t.test('each spawn has its own settings, also after the death of its thread', async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   system.watch(() => {})
   const fateOf = async (id: string, options: object) => {
     const { ask } = await system.spawn(desk, id, options)
@@ -22,7 +22,7 @@ t.test('each spawn has its own settings, also after the death of its thread', as
 })
 
 t.test('a lone order leaves at once, and the next before its actor can be looked up', async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   const input = new Int32Array(new SharedArrayBuffer(4))
   // This thread stays blocked, so an order that is still here never arrives.
   const startsAfter = (count: number) => {

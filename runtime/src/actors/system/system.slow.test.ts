@@ -8,7 +8,7 @@ import { PollLoop } from '../../threads/poll-loop.ts'
 import { isAboutSpeed } from '../api/events.ts'
 import { broken, counter, family, gate, hidden, oneShot } from '../fixtures/actors.ts'
 import { slow } from '../fixtures/slow-import.ts'
-import { type ActorError, type ActorEvent, actor, type Ref, System } from '../index.ts'
+import { type ActorError, type ActorEvent, actor, PlainSystem, type Ref } from '../index.ts'
 
 function failureOf(promise: Promise<unknown>): Promise<ActorError> {
   return promise.then(
@@ -19,7 +19,7 @@ function failureOf(promise: Promise<unknown>): Promise<ActorError> {
 
 for (const workers of [2, 0]) {
   t.test(`with ${workers} workers`, async (t) => {
-    await using system = await System.start({ workers })
+    await using system = await PlainSystem.start({ workers })
     const events: ActorEvent[] = []
     system.watch((event) => isAboutSpeed(event) || events.push(event))
     let ids = 0
@@ -258,12 +258,12 @@ for (const workers of [2, 0]) {
 }
 
 t.test('a module that blocks while it is imported does not end its thread', async (t) => {
-  await using system = await System.start({ workers: 1, blockedTimeout: '2s' })
+  await using system = await PlainSystem.start({ workers: 1, blockedTimeout: '2s' })
   t.equal(await (await system.spawn(slow, 'a')).ask.ping(), 'pong')
 })
 
 t.test('a dead thread fails its asks at once, and its actors come back', async (t) => {
-  await using system = await System.start({ workers: 2, blockedTimeout: '2s' })
+  await using system = await PlainSystem.start({ workers: 2, blockedTimeout: '2s' })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   const victim = await system.spawn(counter, 'victim', { worker: 1 })
@@ -305,11 +305,11 @@ t.test('a dead thread fails its asks at once, and its actors come back', async (
 
 t.test('wrong arguments are named', async (t) => {
   const wrong = (message: RegExp) => ({ code: 'ACTOR_INVALID_ARGUMENT', message })
-  await rejects(System.start({ workers: -1 }), wrong(/'workers'/))
-  await rejects(System.start(JSON.parse('{"worker":2}')), wrong(/no option 'worker'/))
+  await rejects(PlainSystem.start({ workers: -1 }), wrong(/'workers'/))
+  await rejects(PlainSystem.start(JSON.parse('{"worker":2}')), wrong(/no option 'worker'/))
   throws(() => actor('a', JSON.parse('{"on":{},"state":{}}')), wrong(/'state'/))
-  await using system = await System.start({ workers: 0 })
-  await using other = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
+  await using other = await PlainSystem.start({ workers: 0 })
   await rejects(system.spawn(counter, ''), wrong(/id/))
   await rejects(system.spawn(counter, 'a', { mailbox: { capacity: 0 } }), wrong(/'capacity'/))
   await rejects(
@@ -327,8 +327,8 @@ t.test(
   async (t) => {
     const program = `const resources = []
     require('node:async_hooks').createHook({ init: (_, type, __, it) => type === 'actorlog.actor' && resources.push(it) }).enable()
-    import('${new URL('../index.ts', import.meta.url)}').then(async ({ System }) => {
-      const system = await System.start({ workers: 1 })
+    import('${new URL('../index.ts', import.meta.url)}').then(async ({ PlainSystem }) => {
+      const system = await PlainSystem.start({ workers: 1 })
       globalThis.setImmediate = () => ({})
       await system.close({ timeout: '1h' })
       process.exit(resources[0].hasRef() ? 1 : 7)

@@ -64,7 +64,7 @@ import type { Warnings } from './warnings.ts'
 import type { Workers } from './workers.ts'
 
 /** Options of `System.start`. */
-export interface SystemOptions extends Intercepted {
+export interface PlainSystemOptions extends Intercepted {
   /** The number of worker threads; 0 runs the actors on the caller's thread. Default: one per core, at most 8. */
   readonly workers?: number
   /**
@@ -119,7 +119,7 @@ export interface SystemParts {
   readonly directory: Directory
   /** The least of the default timeouts, so that a thread may stand at a breakpoint. */
   readonly breakpointMs: Millis
-  readonly stopOrder: SystemOptions['stopOrder']
+  readonly stopOrder: PlainSystemOptions['stopOrder']
 }
 
 /** Only a worker waits with these, since a test may reset its modules or mock `fs` before it starts a system. */
@@ -146,8 +146,8 @@ const ASK_TIMEOUT_MS = 30_000
 const CLOSE_TIMEOUT_MS = 5000
 const SPAWNS_PER_FLUSH = 64
 
-/** Actors and the threads they run on. Leaving an `await using` block closes it. */
-export class System implements AsyncDisposable {
+/** Plain actors and the threads they run on. Leaving an `await using` block closes it. */
+export class PlainSystem implements AsyncDisposable {
   readonly #endpoint: Endpoint
   readonly #workers: Workers
   readonly #inline: Workers
@@ -168,9 +168,9 @@ export class System implements AsyncDisposable {
   #closing: { readonly done: Promise<void>; readonly closing: Closing } | undefined
 
   /** Resolves when all worker threads are running. */
-  static async start(options: SystemOptions = {}): Promise<System> {
+  static async start(options: PlainSystemOptions = {}): Promise<PlainSystem> {
     checkKeys(options, SYSTEM_OPTIONS, 'System.start()')
-    return new System(await startParts(options))
+    return new PlainSystem(await startParts(options))
   }
 
   protected constructor({
@@ -717,7 +717,7 @@ interface Surroundings {
 
 /** Starts the threads of a system. */
 export async function startParts(
-  options: SystemOptions,
+  options: PlainSystemOptions,
   {
     data,
     seed,

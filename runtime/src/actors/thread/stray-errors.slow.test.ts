@@ -8,7 +8,7 @@ import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { fatal } from '../fixtures/fatal-actor.ts'
 import { careless } from '../fixtures/refusing.ts'
-import { type ActorEvent, messageOf, type Ref, System } from '../index.ts'
+import { type ActorEvent, messageOf, PlainSystem, type Ref } from '../index.ts'
 
 const PROGRAM = fileURLToPath(new URL('../fixtures/stray-program.ts', import.meta.url))
 const TRACED = 'a: awaited late\nrejected: thrown\nc: after the end\nd: not awaited\n'
@@ -36,7 +36,7 @@ t.test("the program's listeners get only its own errors", async (t) => {
 })
 
 t.test('a call that keeps ending its thread is refused, and no other', async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   let restarted = (): void => {}
   system.watch(({ type }) => type === 'workerRestarted' && restarted())
   const ref: Ref = await system.spawn(fatal, 'a', { supervise: 'resume' })
@@ -55,7 +55,7 @@ t.test('a call that keeps ending its thread is refused, and no other', async (t)
 })
 
 t.test("a plain actor's stray errors are reported, and end no thread", async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   const ref: Ref = await system.spawn(careless, 'a')
@@ -73,7 +73,7 @@ t.test("a plain actor's stray errors are reported, and end no thread", async (t)
 })
 
 t.test('a broken invariant of the library is no stray error, and ends its thread', async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   const event = new Promise((resolve) =>
     system.watch((event) => isAboutSpeed(event) || resolve(event)),
   )
@@ -85,7 +85,7 @@ t.test('a broken invariant of the library is no stray error, and ends its thread
 t.test(
   'a callback that throws fails the waiting handler that has set it, and no other',
   async (t) => {
-    await using system = await System.start({ workers: 1 })
+    await using system = await PlainSystem.start({ workers: 1 })
     system.watch(() => {})
     const pool: Ref = await system.pool(careless, 'pool', { size: 2 })
     const jobs = ['1', '{bad', '2', '3'].map((text) => pool.ask.parse(text))

@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url'
 import { transferableAbortController } from 'node:util'
 import t from 'tap'
 import { guarded, holder } from '../fixtures/handles.ts'
-import { codeOf, type Ref, System, transfer } from '../index.ts'
+import { codeOf, PlainSystem, type Ref, transfer } from '../index.ts'
 
 async function listen() {
   const server = createServer({ pauseOnConnect: true }).listen(0, '127.0.0.1')
@@ -39,7 +39,7 @@ async function block(ref: Pick<Ref, 'ask'>, ...handles: object[]) {
 }
 
 const REJECTING = { mailbox: { capacity: 1, overflow: 'reject' } } as const
-type Drop = (socket: Socket, ref: Ref, system: System) => Promise<unknown>
+type Drop = (socket: Socket, ref: Ref, system: PlainSystem) => Promise<unknown>
 
 const DROPS: Record<string, Drop> = {
   "a tell's result": (socket, ref) => ref.tell.nested(socket),
@@ -154,7 +154,7 @@ const DROPS: Record<string, Drop> = {
 for (const workers of [0, 1]) {
   await t.test(`with ${workers} workers`, async (t) => {
     async function start() {
-      const system = await System.start({ workers })
+      const system = await PlainSystem.start({ workers })
       system.watch(() => {})
       const ref: Ref = await system.spawn(holder, 'a')
       return { system, ref, [Symbol.asyncDispose]: () => system.close() }
@@ -277,7 +277,7 @@ for (const workers of [0, 1]) {
 }
 
 await t.test("a thread's death closes what it had, and what was on its way", async (t) => {
-  await using system = await System.start({ workers: 1 })
+  await using system = await PlainSystem.start({ workers: 1 })
   system.watch(() => {})
   const ref: Ref = await system.spawn(holder, 'a')
   const [[stashed, first], [waiting, second]] = [await connection(), await connection()]

@@ -6,7 +6,7 @@ import { withoutCredentials } from '@actorlog/io-node/credentials'
 import t from 'tap'
 import { isAboutSpeed } from '../api/events.ts'
 import { oddThrower } from '../fixtures/odd-thrower.ts'
-import { type ActorEvent, actor, codeOf, type Ref, System } from '../index.ts'
+import { type ActorEvent, actor, codeOf, PlainSystem, type Ref } from '../index.ts'
 import { partsOfError } from './error-parts.ts'
 import { packThrown, unpackThrown } from './thrown.ts'
 
@@ -15,7 +15,7 @@ const outcomeOf = (asked: Promise<unknown>) => asked.catch(codeOf)
 
 for (const workers of [0, 1]) {
   await t.test(`with ${workers} workers`, async (t) => {
-    await using system = await System.start({ workers })
+    await using system = await PlainSystem.start({ workers })
     const events: ActorEvent[] = []
     system.watch((event) => isAboutSpeed(event) || events.push(event))
     const ref: Ref = await system.spawn(oddThrower, 'a', { supervise: 'resume' })
@@ -66,7 +66,7 @@ for (const workers of [0, 1]) {
 
 await t.test('without a listener, each is a warning', async (t) => {
   const warnings = t.capture(process, 'emitWarning')
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const ref: Ref = await system.spawn(oddThrower, 'a', { supervise: 'resume' })
   for (const name of NAMES) await ref.tell.now(name)
   t.equal(await ref.ask.ping(), 'answers')
@@ -79,7 +79,7 @@ await t.test('without a listener, each is a warning', async (t) => {
 
 await t.test('a decider may throw one too', async (t) => {
   for (const name of NAMES) {
-    await using system = await System.start({ workers: 0 })
+    await using system = await PlainSystem.start({ workers: 0 })
     system.watch(() => {})
     const now = () => throwOdd(name)
     const deciding = actor('deciding', {

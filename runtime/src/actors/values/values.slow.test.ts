@@ -8,7 +8,7 @@ import { searchSize } from '@actorlog/assert/long-tests'
 import * as fc from 'fast-check'
 import t from 'tap'
 import { jobs } from '../fixtures/jobs.ts'
-import { type Ref, System, transfer } from '../index.ts'
+import { PlainSystem, type Ref, transfer } from '../index.ts'
 
 const VIEWS = [Uint8Array, Uint8ClampedArray, Int16Array, Float32Array, BigInt64Array, DataView]
 // Around each size at which a value takes another way.
@@ -101,7 +101,7 @@ function describe(value: unknown, seen = new Map<object, number>()): unknown {
 
 for (const workers of [2, 0]) {
   t.test(`with ${workers} workers`, async (t) => {
-    await using system = await System.start({ workers })
+    await using system = await PlainSystem.start({ workers })
     const one: Ref = await system.spawn(jobs, 'one', { worker: 1 })
     const other: Ref = await system.spawn(jobs, 'other', { worker: 2 })
     const pool: Ref = await system.pool(jobs, 'pool', { size: 2 })
@@ -253,7 +253,7 @@ for (const workers of [2, 0]) {
 }
 
 t.test('an instance that arrives without its data gives one warning', async (t) => {
-  await using system = await System.start({ workers: 0 })
+  await using system = await PlainSystem.start({ workers: 0 })
   const ref: Ref = await system.spawn(jobs, 'a')
   const warnings = t.capture(process, 'emitWarning', () => {})
   class Hidden {

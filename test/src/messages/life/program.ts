@@ -1,6 +1,6 @@
 // The main thread's part of a program about life. This is a user's code: it runs on real and on virtual threads.
 import { mock } from 'node:test'
-import { isAboutSpeed, type Ref, System } from '@actorlog/runtime/actors'
+import { isAboutSpeed, PlainSystem, type Ref } from '@actorlog/runtime/actors'
 import { entriesOf, note, noteEvent } from '../account.ts'
 import { wait } from '../performer.ts'
 import {
@@ -24,7 +24,7 @@ import { watcher } from './watcher.ts'
 export async function runProgram(plan: LifePlan, account: SharedArrayBuffer): Promise<void> {
   if (plan.hasFakeTimers) mock.timers.enable({ apis: ['setTimeout', 'setInterval'] })
   const outages = new Int32Array(new SharedArrayBuffer(4))
-  const system = await System.start({
+  const system = await PlainSystem.start({
     workers: plan.workers,
     ...(plan.stopOrder !== 'default' && { stopOrder: plan.stopOrder }),
     services: [Database.withSettings(outages)],

@@ -1,5 +1,5 @@
 // What the steps of a program about life have in common.
-import type { Ref, System } from '@actorlog/runtime/actors'
+import type { PlainSystem, Ref } from '@actorlog/runtime/actors'
 import { wait } from '../performer.ts'
 import type { RoleInput } from './actors.ts'
 import { client, type Order, SENDS, type Send } from './client.ts'
@@ -8,7 +8,7 @@ import type { Client, LifePlan } from './plan.ts'
 /** One role's actor in its running system. */
 export interface Scene extends RoleInput {
   readonly plan: LifePlan
-  readonly system: System
+  readonly system: PlainSystem
   readonly ref: Ref
   /** The settings of the service. */
   readonly outages: Int32Array

@@ -1,5 +1,5 @@
 // What comes first when a handler leaves timers, children and messages for several threads.
-import { System } from '@actorlog/runtime/actors'
+import { PlainSystem } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { ordered } from './fixtures/orders.ts'
 import { collectEvents, inEachPlacement, upTo } from './fixtures/placements-suite.ts'
@@ -24,7 +24,7 @@ inEachPlacement({
 })
 
 t.test('a tell to another thread leaves before a local handler blocks this thread', async (t) => {
-  await using system = await System.start({ workers: 1, blockedTimeout: '1m' })
+  await using system = await PlainSystem.start({ workers: 1, blockedTimeout: '1m' })
   const spawn = (id: string, worker: number) => system.spawn(ordered, id, { worker })
   const [sender, local, remote] = [await spawn('s', 1), await spawn('l', 1), await spawn('r', 0)]
   const { take } = (await system.spawn(observer, 'observer')).ask
@@ -36,7 +36,7 @@ t.test('a tell to another thread leaves before a local handler blocks this threa
 })
 
 t.test('a thread that keeps answering does not count as blocked', async (t) => {
-  await using system = await System.start({ workers: 1, blockedTimeout: '2s' })
+  await using system = await PlainSystem.start({ workers: 1, blockedTimeout: '2s' })
   const events = collectEvents(system)
   const { ask } = await system.spawn(ordered, 'a')
   await Promise.all([...upTo(70).map(() => ask.wait()), ask.answerSlowly(50)])

@@ -1,12 +1,12 @@
 // What a program learns when a thread dies while its actors have messages for each other.
-import { System } from '@actorlog/runtime/actors'
+import { PlainSystem } from '@actorlog/runtime/actors'
 import t from 'tap'
 import { collectEvents, outcomeOf } from './fixtures/placements-suite.ts'
 import { subject } from './fixtures/subject.ts'
 import { observer } from './fixtures/thread-log.ts'
 
 t.test('workerDied counts the local messages that were unfinished', async (t) => {
-  const system = await System.start({ workers: 1 })
+  const system = await PlainSystem.start({ workers: 1 })
   t.teardown(() => system.close())
   const events = collectEvents(system)
   const { take } = (await system.spawn(observer, 'observer')).ask

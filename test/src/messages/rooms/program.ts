@@ -1,5 +1,5 @@
 // The main thread's part of a program about rooms. This is a user's code: it runs on real and on virtual threads.
-import { isAboutSpeed, type Ref, System } from '@actorlog/runtime/actors'
+import { isAboutSpeed, PlainSystem, type Ref } from '@actorlog/runtime/actors'
 import { type Entry, entriesOf, note, noteEvent } from '../account.ts'
 import { wait } from '../performer.ts'
 import type { Violation } from '../rules.ts'
@@ -18,7 +18,7 @@ const PATIENCE_MS = 12_000
 const FLOOD_COUNT = 26
 
 export async function runProgram(plan: RoomsPlan, account: SharedArrayBuffer): Promise<void> {
-  const system: System = await System.start({
+  const system: PlainSystem = await PlainSystem.start({
     workers: plan.workers,
     services: [
       StageService.withSettings({ plan, account }),
@@ -47,12 +47,12 @@ export async function runProgram(plan: RoomsPlan, account: SharedArrayBuffer): P
 class MainProgram implements Sender {
   readonly plan: RoomsPlan
   readonly account: SharedArrayBuffer
-  readonly publisher: System
+  readonly publisher: PlainSystem
   isClosing = false
-  readonly #system: System
+  readonly #system: PlainSystem
   readonly #contacts = new Map<string, Contact>()
 
-  constructor(plan: RoomsPlan, account: SharedArrayBuffer, system: System) {
+  constructor(plan: RoomsPlan, account: SharedArrayBuffer, system: PlainSystem) {
     this.plan = plan
     this.account = account
     this.publisher = this.#system = system

@@ -9,7 +9,7 @@ import {
   RefusalError,
   type Timer,
 } from '@actorlog/runtime/actors'
-import { actor, type System } from '@actorlog/stateful-system'
+import { actor, type StatefulSystem } from '@actorlog/stateful-system'
 import t, { type Test } from 'tap'
 import { withSystem } from '../../test/with-system.ts'
 
@@ -18,7 +18,7 @@ t.setTimeout(300_000)
 type Work = (self: ActorContext) => unknown
 /** `accept` and `refuse` run their work in a handler, which then changes the state. */
 interface Scene {
-  system: Pick<System, 'spawn' | 'stop'>
+  system: Pick<StatefulSystem, 'spawn' | 'stop'>
   ref: Ref
   heard: string[]
   /** The states that the hook `start` has got. */

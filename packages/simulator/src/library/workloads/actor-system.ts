@@ -1,7 +1,7 @@
 // A system of actors in a simulated process.
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { System } from '@actorlog/stateful-system'
+import { StatefulSystem } from '@actorlog/stateful-system'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import type { SimProcess } from '../process/sim-process.ts'
 
@@ -12,8 +12,8 @@ export async function startSystem(
   client: Client,
   process: SimProcess,
   failed: (error: unknown) => void,
-): Promise<System> {
-  const system = await System.start({ workers: 0, cluster: client })
+): Promise<StatefulSystem> {
+  const system = await StatefulSystem.start({ workers: 0, cluster: client })
   system.watch((event) => {
     if (event.type !== 'actorFailed') return
     process.tell(`${event.name}/${event.id} fails in ${event.handler}: ${messageOf(event.error)}`)

@@ -3,7 +3,11 @@ import { sometimes } from '@actorlog/assert'
 import { partitionOfKey } from '@actorlog/bytes'
 import { pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
-import { describeEntityKind, type EntityDefinition, type System } from '@actorlog/stateful-system'
+import {
+  describeEntityKind,
+  type EntityDefinition,
+  type StatefulSystem,
+} from '@actorlog/stateful-system'
 import type { LibraryStage } from '../library-workload.ts'
 import type { Service } from '../process/service.ts'
 import type { Bank } from './bank.ts'
@@ -11,7 +15,7 @@ import type { Bank } from './bank.ts'
 /** A process that calls the bank. */
 export interface Caller {
   readonly client: Client
-  readonly system: System
+  readonly system: StatefulSystem
 }
 
 interface ProbeParams {

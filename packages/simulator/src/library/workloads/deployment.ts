@@ -8,7 +8,7 @@ import type { ParamRange } from '@actorlog/chaos/faults'
 import { pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { messageOf } from '@actorlog/runtime/actors'
-import type { System } from '@actorlog/stateful-system'
+import type { StatefulSystem } from '@actorlog/stateful-system'
 import { checkStops, type HandlerRun, type ProcessLife } from '../checkers/c96-clean-stop.ts'
 import type { LibraryStage, Violation } from '../library-workload.ts'
 import { Service } from '../process/service.ts'
@@ -71,7 +71,7 @@ export interface Deployed<Parts> {
 type Steps = Generator<() => boolean, void, void>
 
 /** The processes of one workload. */
-export class Deployment<Parts extends { readonly system: System }> {
+export class Deployment<Parts extends { readonly system: StatefulSystem }> {
   readonly members: readonly Service<Parts>[]
   /** When a process last stopped or started after `finish`. */
   progressAtUs: number | undefined

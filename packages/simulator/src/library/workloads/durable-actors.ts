@@ -2,7 +2,7 @@
 import { pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import type { System } from '@actorlog/stateful-system'
+import type { StatefulSystem } from '@actorlog/stateful-system'
 import { type Ask, checkActor } from '../checkers/c85-durable-state.ts'
 import { causesOf } from '../checkers/c87-own-errors.ts'
 import { checkKeys } from '../checkers/c97-other-keys.ts'
@@ -42,7 +42,7 @@ type DurableParams = ChangeParams &
 
 /** The actors of one process. */
 interface Host {
-  readonly system: System
+  readonly system: StatefulSystem
   readonly version: number
   readonly definition: ListDefinition
   readonly refs: Map<string, Promise<ListRef | undefined>>

@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import type { Random } from '@actorlog/io-interfaces'
 import { messageOf } from '@actorlog/runtime/actors'
-import { describeEntityKind, type System } from '@actorlog/stateful-system'
+import { describeEntityKind, type StatefulSystem } from '@actorlog/stateful-system'
 import { checkKeys } from '../checkers/c97-other-keys.ts'
 import { checkFailingTells } from '../checkers/c100-failing-tells.ts'
 import { checkEntities } from '../checkers/entity-checks.ts'
@@ -135,7 +135,7 @@ class Banking implements RunningLibraryWorkload {
   readonly #params: EntityParams
   readonly #definition: ReturnType<typeof bank>
   readonly #accounts: readonly string[]
-  readonly #deployment: Deployment<{ readonly system: System }>
+  readonly #deployment: Deployment<{ readonly system: StatefulSystem }>
   readonly #probe: BankProbe
   readonly #outages: BankOutages
   readonly #callers: readonly Service<Caller>[]
@@ -285,7 +285,7 @@ class Banking implements RunningLibraryWorkload {
   }
 
   async #call(
-    system: System,
+    system: StatefulSystem,
     given: Pick<Call, 'order' | 'isTell' | 'hasKey'>,
     process: SimProcess,
   ): Promise<Call> {
@@ -367,7 +367,7 @@ class Banking implements RunningLibraryWorkload {
     return left === 0 && !hasTimer
   }
 
-  async #join(client: Client, process: SimProcess, release: Release): Promise<System> {
+  async #join(client: Client, process: SimProcess, release: Release): Promise<StatefulSystem> {
     const system = await startSystem(client, process, (error) => {
       if (!messageOf(error).includes(THROWN)) this.#stage.caught(error)
     })

@@ -6,7 +6,7 @@ import {
   type ProcessorContext,
   type ProcessorDefinition,
   processor,
-  type System,
+  type StatefulSystem,
 } from '@actorlog/stateful-system'
 import {
   checkJob,
@@ -177,7 +177,7 @@ class Processing implements RunningLibraryWorkload {
   readonly #table: TableWriter | undefined
   readonly #changes: TopicChanges
   readonly #chain: Chain | undefined
-  readonly #deployment: Deployment<{ readonly system: System }>
+  readonly #deployment: Deployment<{ readonly system: StatefulSystem }>
   /** The input of the version that is deployed. */
   #input: string
   #hasRefused = false
@@ -329,7 +329,7 @@ class Processing implements RunningLibraryWorkload {
     }
   }
 
-  async #join(client: Client, process: SimProcess, release: Release): Promise<System> {
+  async #join(client: Client, process: SimProcess, release: Release): Promise<StatefulSystem> {
     const failed = (error: unknown): void => {
       this.#hasRefused ||= isRefusal(error)
       if (!causesOf(error).some((cause) => messageOf(cause).includes(THROWN)))

@@ -4,7 +4,7 @@
 import { OFFSETS_TOPIC } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { type System, type WorkflowRef, workflow } from '@actorlog/stateful-system'
+import { type StatefulSystem, type WorkflowRef, workflow } from '@actorlog/stateful-system'
 import {
   type Beliefs,
   checkKeys,
@@ -44,7 +44,7 @@ type ReleaseParams = {
 }
 
 /** One thing that the operator does. It is repeated after an error or a crash, until it has succeeded. */
-type Task = (system: System, process: SimProcess) => Promise<unknown>
+type Task = (system: StatefulSystem, process: SimProcess) => Promise<unknown>
 /** Its part for one run. */
 type Act = (
   run: ReleasedRun,
@@ -92,7 +92,7 @@ export const workflowReleases: LibraryKind<ReleaseParams> = {
 class Releases implements RunningLibraryWorkload {
   readonly #stage: LibraryStage
   readonly #params: ReleaseParams
-  readonly #members: readonly Service<System>[]
+  readonly #members: readonly Service<StatefulSystem>[]
   readonly #runs = new Map<string, ReleasedRun>()
   /** The runs whose step may end its pause. */
   readonly #freed = new Set<string>()
@@ -191,7 +191,7 @@ class Releases implements RunningLibraryWorkload {
     ]
   }
 
-  async #work(system: System, process: SimProcess): Promise<never> {
+  async #work(system: StatefulSystem, process: SimProcess): Promise<never> {
     for (; ; await process.sleep(LOOK_MS)) {
       const [what, task] = this.#tasks[0] ?? []
       if (task === undefined) continue
@@ -231,7 +231,7 @@ class Releases implements RunningLibraryWorkload {
   }
 
   /** While the old code runs. */
-  async #accept(system: System, ids: Set<string>): Promise<void> {
+  async #accept(system: StatefulSystem, ids: Set<string>): Promise<void> {
     if (this.#accepted === 'nothing') return
     const [definition, options] = [this.#define(ids), { timeout: ACCEPT_MS }]
     const { differences } = await system.checkWorkflow(definition, options)
@@ -244,7 +244,11 @@ class Releases implements RunningLibraryWorkload {
     while (!(await system.acceptWorkflow(definition, chosen, options)).isTaken);
   }
 
-  async #check(system: System, runs: readonly ReleasedRun[], ids: Set<string>): Promise<void> {
+  async #check(
+    system: StatefulSystem,
+    runs: readonly ReleasedRun[],
+    ids: Set<string>,
+  ): Promise<void> {
     const { causes } = await system.checkWorkflow(this.#define(ids), { timeout: CALL_MS })
     for (const run of runs) run.isPredicted = causes.some((it) => it.ids.includes(run.id))
   }
@@ -321,7 +325,7 @@ class Releases implements RunningLibraryWorkload {
     return definition
   }
 
-  async #join(client: Client, process: SimProcess): Promise<System> {
+  async #join(client: Client, process: SimProcess): Promise<StatefulSystem> {
     const definition = this.#define(this.#edited)
     const system = await startSystem(client, process, (error) => {
       // Holds and refused signals are the subject here, and the judge reads them from the runs.

@@ -3,7 +3,7 @@ import { OFFSETS_TOPIC, pick } from '@actorlog/chaos/plan'
 import type { Client } from '@actorlog/client'
 import type { Random } from '@actorlog/io-interfaces'
 import { codeOf, messageOf } from '@actorlog/runtime/actors'
-import { entity, type System, workflow } from '@actorlog/stateful-system'
+import { entity, type StatefulSystem, workflow } from '@actorlog/stateful-system'
 import {
   checkWorkflows,
   missingSignal,
@@ -95,8 +95,8 @@ function backlogTakenAtUs({ records }: CommittedLog, beforeUs: number): number {
 class Workflows implements RunningLibraryWorkload {
   readonly #stage: LibraryStage
   readonly #params: WorkflowParams
-  readonly #members: readonly Service<System>[]
-  readonly #callers: readonly Service<System>[]
+  readonly #members: readonly Service<StatefulSystem>[]
+  readonly #callers: readonly Service<StatefulSystem>[]
   readonly #runs: StartedRun[] = []
   readonly #calls = new Map<string, StepCall[]>()
   /** Stands for a table in which steps note what they have done. */
@@ -230,7 +230,7 @@ class Workflows implements RunningLibraryWorkload {
   }
 
   /** Sends values to the tally: as signals, as an ask, and through an entity's handler and its timer. */
-  async #count(system: System, ordinal: number): Promise<void> {
+  async #count(system: StatefulSystem, ordinal: number): Promise<void> {
     const { counter, tally } = this.#define(0)
     const limit = { timeout: CALL_MS }
     const run = system.workflow(tally, TALLY_ID).with(limit)
@@ -309,7 +309,7 @@ class Workflows implements RunningLibraryWorkload {
     return { counter, definition, tally }
   }
 
-  async #join(client: Client, process: SimProcess): Promise<System> {
+  async #join(client: Client, process: SimProcess): Promise<StatefulSystem> {
     const stage = this.#stage
     const { counter, definition, tally } = this.#define(stage.nowUs)
     const system = await startSystem(client, process, (error) => {
@@ -324,7 +324,7 @@ class Workflows implements RunningLibraryWorkload {
   }
 
   async #drive(
-    system: System,
+    system: StatefulSystem,
     process: SimProcess,
     run: StartedRun,
     signals: readonly string[],

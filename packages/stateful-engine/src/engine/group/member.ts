@@ -10,7 +10,7 @@ import {
   type ImportListener,
   type ImportWatch,
   millisOf,
-  type System,
+  type PlainSystem,
   type Thread,
 } from '@actorlog/runtime/actors'
 import { allowingBreakpoints, clientOf } from '../../cluster/thread-client.ts'
@@ -44,7 +44,7 @@ export interface RunningProcessor extends AsyncDisposable {
 
 /** What a member uses of its system. */
 export interface MemberHost {
-  readonly system: System
+  readonly system: PlainSystem
   readonly thread: Thread
   report(event: ActorEvent): void
   watchImport(listener: ImportListener): ImportWatch | undefined

@@ -1,5 +1,5 @@
 // The actors of the partitions that one member has: their start, and their clean stop.
-import type { ActorDefinition, Ref, System, Thread } from '@actorlog/runtime/actors'
+import type { ActorDefinition, PlainSystem, Ref, Thread } from '@actorlog/runtime/actors'
 import { doorsOfThread } from '../../cluster/thread-client.ts'
 import {
   drainedService,
@@ -13,7 +13,7 @@ const COMMIT_MS_MAX = 3000
 const FREE_MS_MAX = 2_000
 
 interface Host {
-  readonly system: System
+  readonly system: PlainSystem
   readonly thread: Thread
 }
 

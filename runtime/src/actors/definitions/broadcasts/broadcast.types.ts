@@ -1,6 +1,6 @@
 // The types of broadcasts and of actors by key; this file is only compiled.
 import { expectTypeOf } from 'expect-type'
-import { actor, broadcast, type RefOf, System } from '../../index.ts'
+import { actor, broadcast, PlainSystem, type RefOf } from '../../index.ts'
 
 const chat = broadcast<{ said(text: string): void }>('chat', ['said'])
 // @ts-expect-error: the type has no such message.
@@ -25,7 +25,7 @@ actor('deaf', {
 
 const needsInput = actor('sized', { state: (size: number) => ({ size }), on: {} })
 
-await using system = await System.start()
+await using system = await PlainSystem.start()
 expectTypeOf(system.actor(listener, 'ada')).toEqualTypeOf<RefOf<typeof listener>>()
 // @ts-expect-error: an actor by key gets no input.
 system.actor(needsInput, 'a')

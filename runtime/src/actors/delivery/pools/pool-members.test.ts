@@ -2,7 +2,7 @@
 import { eventually } from '@actorlog/assert/eventually'
 import t from 'tap'
 import { shard } from '../../fixtures/shards.ts'
-import { isPool, System, transfer } from '../../index.ts'
+import { isPool, PlainSystem, transfer } from '../../index.ts'
 
 t.setTimeout(300_000)
 
@@ -10,7 +10,7 @@ const NUMBERS = Array.from({ length: 30 }, (_, at) => at)
 
 for (const workers of [0, 2])
   t.test(`with ${workers} workers`, async (t) => {
-    await using system = await System.start({ workers })
+    await using system = await PlainSystem.start({ workers })
     system.watch(() => {})
 
     await t.test('a broadcast reaches each member once', async (t) => {

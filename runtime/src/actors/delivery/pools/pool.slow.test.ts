@@ -10,10 +10,10 @@ import { jobs } from '../../fixtures/jobs.ts'
 import {
   type ActorError,
   type ActorEvent,
+  PlainSystem,
+  type PlainSystemOptions,
   type PoolOptions,
   type Ref,
-  System,
-  type SystemOptions,
   transfer,
 } from '../../index.ts'
 import { startParts } from '../../system/system.ts'
@@ -21,8 +21,12 @@ import { startParts } from '../../system/system.ts'
 const MIB = 1024 * 1024
 const GATE = 4000
 
-async function start(options: SystemOptions, poolOptions: PoolOptions = {}, system?: System) {
-  system ??= await System.start(options)
+async function start(
+  options: PlainSystemOptions,
+  poolOptions: PoolOptions = {},
+  system?: PlainSystem,
+) {
+  system ??= await PlainSystem.start(options)
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   const runs = new Int32Array(new SharedArrayBuffer(4 * 4096))
@@ -36,7 +40,7 @@ async function start(options: SystemOptions, poolOptions: PoolOptions = {}, syst
       intervalMs: 0,
     })
   }
-  const close = () => (system as System).close()
+  const close = () => (system as PlainSystem).close()
   return { system, pool, runs, events, open, begun, [Symbol.asyncDispose]: close }
 }
 
@@ -248,7 +252,7 @@ t.test('the default timeout does not count the queue while the pool makes progre
     }
     await setImmediate()
   }
-  const it = await start({}, { size: 1 }, Reflect.construct(System, [parts]))
+  const it = await start({}, { size: 1 }, Reflect.construct(PlainSystem, [parts]))
   const settled: unknown[] = []
   for (const index of range(6)) {
     it.pool.ask.hold(index, GATE + index).then(
@@ -341,7 +345,7 @@ t.test('the limits of a thread are named when it exceeds them', async (t) => {
   await t.rejects(it.pool.ask.fillHeap(), { code: 'ACTOR_DEAD', message: /memory limit/ })
   await t.rejects(it.pool.ask.block(0, GATE), { code: 'ACTOR_DEAD', message: /'blockedTimeout'/ })
   t.equal(await it.pool.ask.run(1), 1)
-  await t.rejects(System.start({ resourceLimits: JSON.parse('{"maxHeap":1}') }), {
+  await t.rejects(PlainSystem.start({ resourceLimits: JSON.parse('{"maxHeap":1}') }), {
     message: /no option 'maxHeap'/,
   })
 })

@@ -4,12 +4,12 @@ import { LONG } from '@actorlog/assert/long-tests'
 import t from 'tap'
 import { gate, room, news as untyped } from '../../fixtures/keyed.ts'
 import { startWatched } from '../../fixtures/watched-system.ts'
-import { actor, type Broadcast, broadcast, type System, transfer } from '../../index.ts'
+import { actor, type Broadcast, broadcast, type PlainSystem, transfer } from '../../index.ts'
 
 const news = untyped as Broadcast<{ hear(value: unknown): void }>
 const range = (length: number) => Array.from({ length }, (_, at) => at)
 
-async function subscriber(system: System, id: string, options = {}, key = 'a') {
+async function subscriber(system: PlainSystem, id: string, options = {}, key = 'a') {
   const ref = await system.spawn(room, id, options)
   await ref.ask.join(key)
   return ref

@@ -14,9 +14,9 @@ import {
   shopper,
 } from '../../fixtures/keyed.ts'
 import { startWatched } from '../../fixtures/watched-system.ts'
-import { actor, interceptor, type System } from '../../index.ts'
+import { actor, interceptor, type PlainSystem } from '../../index.ts'
 
-const idsOf = async (system: System, name: string) =>
+const idsOf = async (system: PlainSystem, name: string) =>
   (await system.inspect({ name, top: 100 })).actors.map(({ id }) => id).sort()
 
 for (const workers of [0, 2]) {

@@ -5,13 +5,13 @@ import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import t from 'tap'
 import { first } from '../../fixtures/stages.ts'
-import { type Ref, System } from '../../index.ts'
+import { PlainSystem, type Ref } from '../../index.ts'
 
 t.setTimeout(300_000)
 
 t.test('the exit listeners of each worker run', async (t) => {
   const path = join(t.testdir(), 'lines')
-  const system = await System.start({ workers: 2 })
+  const system = await PlainSystem.start({ workers: 2 })
   const events: unknown[] = []
   for (const worker of [1, 2]) {
     const ref: Ref = await system.spawn(first, `${worker}`, { worker })
@@ -27,7 +27,7 @@ for (const [then, text] of [
   ['throw', /the log is gone/],
 ] as const)
   t.test(`a listener that does not return gives a warning: ${then}`, async (t) => {
-    const system = await System.start({ workers: 1 })
+    const system = await PlainSystem.start({ workers: 1 })
     const events: unknown[] = []
     system.watch((event) => events.push(event))
     const ref: Ref = await system.spawn(first, 'a')
@@ -37,7 +37,7 @@ for (const [then, text] of [
   })
 
 t.test('a tell to a closed system rejects, and unawaited ones give one warning', async (t) => {
-  const system = await System.start({ workers: 0 })
+  const system = await PlainSystem.start({ workers: 0 })
   const pool = await system.pool(first, 'pool', { size: 2 })
   const refs: Pick<Ref, 'tell'>[] = [
     await system.spawn(first, 'a'),

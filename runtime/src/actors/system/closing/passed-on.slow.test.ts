@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import t, { type Test } from 'tap'
 import { crawler, first, type Plan, second, third } from '../../fixtures/stages.ts'
-import { type ActorEvent, type Ref, System } from '../../index.ts'
+import { type ActorEvent, PlainSystem, type Ref } from '../../index.ts'
 
 t.setTimeout(300_000)
 
@@ -16,7 +16,7 @@ const MAIL_MS = (2 * STEP_MS) / COUNT
 async function start(t: Test, workers: number) {
   const path = join(t.testdir(), 'lines')
   writeFileSync(path, '')
-  const system = await System.start({ workers })
+  const system = await PlainSystem.start({ workers })
   Object.defineProperty(system, 'defaultCloseTimeoutMs', { value: STEP_MS })
   const events: ActorEvent[] = []
   system.watch((event) => event.type === 'closeTimedOut' && events.push(event))

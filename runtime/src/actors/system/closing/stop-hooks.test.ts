@@ -3,7 +3,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises'
 import t from 'tap'
 import { batcher, plainWriter, relay } from '../../fixtures/life.ts'
 import { startLife } from '../../fixtures/life-system.ts'
-import { actor, type Ref, System } from '../../index.ts'
+import { actor, PlainSystem, type Ref } from '../../index.ts'
 
 const sink = actor('sink', { on: { put() {} }, stop() {} })
 
@@ -95,7 +95,7 @@ t.test("a hook's tell to an actor that has had its turn is a dead letter", async
 })
 
 t.test('an unknown stopOrder is refused', async (t) => {
-  await t.rejects(System.start({ workers: 0, stopOrder: 'first' as never }), {
+  await t.rejects(PlainSystem.start({ workers: 0, stopOrder: 'first' as never }), {
     message: "'stopOrder' takes 'together' or 'reverse'.",
   })
 })

@@ -9,11 +9,11 @@ import { COUNT, Counts, refusing, sender, stateless } from '../../fixtures/own-t
 import {
   type ActorEvent,
   actor,
+  PlainSystem,
+  type PlainSystemOptions,
   type PoolOptions,
   type PoolRef,
   type Ref,
-  System,
-  type SystemOptions,
 } from '../../index.ts'
 
 t.setTimeout(600_000)
@@ -21,10 +21,10 @@ t.setTimeout(600_000)
 const MODULE = new URL('../../fixtures/own-threads.ts', import.meta.url)
 const WAIT = { timeoutMs: 30_000, intervalMs: 1 }
 
-async function start(options: SystemOptions = {}) {
+async function start(options: PlainSystemOptions = {}) {
   const counts = new Int32Array(new SharedArrayBuffer(4 * 4096))
   const services = [Counts.withSettings(counts)]
-  const system = await System.start({ workers: 1, services, ...options })
+  const system = await PlainSystem.start({ workers: 1, services, ...options })
   const events: ActorEvent[] = []
   system.watch((event) => isAboutSpeed(event) || events.push(event))
   const count = (name: keyof typeof COUNT): number => Atomics.load(counts, COUNT[name])
