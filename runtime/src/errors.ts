@@ -21,7 +21,7 @@ export type ActorErrorCode =
   | 'ACTOR_NOT_ENCODABLE'
   /** The system is closed. */
   | 'ACTOR_SYSTEM_CLOSED'
-  /** In `@actorlog/runtime`: the node was started without the I/O port that an actor asks for. */
+  /** In `@actorlog/runtime`: the node was started without the I/O door that an actor asks for. */
   | 'ACTOR_NO_DOOR'
   /** A simulated test has used something real, such as `fetch`, a connection or a child process. */
   | 'ACTOR_REAL_WORLD'

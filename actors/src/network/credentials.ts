@@ -21,7 +21,7 @@ const ITERATIONS = 4096
 /** Deriving a secret takes milliseconds of the broker's thread, so this many are kept. */
 const DERIVED_MAX = 10_000
 
-/** Nonces and salts come from the system, not from the seeded Random port: they must not be predictable. */
+/** Nonces and salts come from the system, not from the seeded Random door: they must not be predictable. */
 export class Credentials implements SaslEnvironment {
   readonly #view: BrokerView
   readonly #users: readonly StaticUser[]

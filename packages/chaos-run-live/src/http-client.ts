@@ -8,8 +8,8 @@ import { connect, createServer } from 'node:net'
 import { type Plan, PORT_PLACEHOLDER } from '@actorlog/chaos/plan'
 import { ScenarioError } from '@actorlog/chaos/scenario'
 import {
+  type HttpDoor,
   type HttpOutcome,
-  type HttpPort,
   type HttpRequest,
   httpWorkloadsOf,
 } from '@actorlog/chaos-run'
@@ -20,7 +20,7 @@ const BODY_CHARACTERS_MAX = 200
 const PROBE_MS = 2_000
 
 /** Throws a ScenarioError if another program has the application's address: its responses would count. */
-export async function httpClient(plan: Plan, signal: AbortSignal): Promise<HttpPort> {
+export async function httpClient(plan: Plan, signal: AbortSignal): Promise<HttpDoor> {
   let ports: readonly number[] = []
   for (const [at, workload] of plan.workloads.entries()) {
     for (const { url } of httpWorkloadsOf({ workloads: [workload] })) {

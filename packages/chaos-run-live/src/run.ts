@@ -41,7 +41,7 @@ import type { RunCluster, RunClusterOptions } from './run-cluster.ts'
 import { messageOf, type RunContext } from './run-context.ts'
 import { RunSchemas } from './run-schemas.ts'
 import { startFixedProxies, startProxies } from './service-proxy.ts'
-import { storePorts } from './store-ports.ts'
+import { storeDoors } from './store-doors.ts'
 
 /** Half of the shortest time for which an application must be quiet. */
 const LOOK_MS = 500
@@ -167,14 +167,14 @@ async function runAndJudge(options: RunOptions, secrets: Secrets): Promise<Appli
   // Also a run that fails before it has begun must close its receivers.
   using _ = { [Symbol.dispose]: () => over.abort() }
   const hasQueries = queriesOf(plan).length > 0
-  const ports = storePorts({ env: known, signal, now })
+  const doors = storeDoors({ env: known, signal, now })
   const databases = new RunDatabases(
     listed[0] || !hasQueries ? listed : databasesAmong(plan, known),
     plan,
-    ports,
+    doors,
   )
   await databases.open()
-  const stores = await openStores(plan, ports, databases)
+  const stores = await openStores(plan, doors, databases)
   const env = { ...known, ...stores.env }
   const [first, ...others] = programs
   const context = { cluster, history: first.history, schemas, env, signal, now, warn: options.warn }

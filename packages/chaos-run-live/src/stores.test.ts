@@ -8,7 +8,7 @@ import { openStores, storedIds, storedTotal } from '@actorlog/chaos-run/stores'
 import t from 'tap'
 import { execute } from './expect-command.ts'
 import { canonical } from './receiver.ts'
-import { storePorts } from './store-ports.ts'
+import { storeDoors } from './store-doors.ts'
 
 const over = new AbortController()
 const folder = mkdtempSync(join(tmpdir(), 'actorlog-stores-'))
@@ -24,7 +24,7 @@ const context = {
 const node = (script: string) => [process.execPath, '-e', script]
 
 async function opened(plan: StorePlan) {
-  const stores = await openStores({ stores: [plan] }, storePorts(context))
+  const stores = await openStores({ stores: [plan] }, storeDoors(context))
   const read = async () => {
     const logs = new FinalLogs(['key'])
     await stores.copyTo(logs, true)

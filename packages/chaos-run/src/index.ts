@@ -97,7 +97,7 @@ export {
 export { shortReportLines, WHOLE_REPORT_HINT } from './report/short-report.ts'
 export { type Judged, systemReport } from './report/system-report.ts'
 export { qualifiedName, tablesWithoutResults } from './roles/declared.ts'
-export type { HttpPort, HttpRequest } from './run/inputs/http-requests.ts'
+export type { HttpDoor, HttpRequest } from './run/inputs/http-requests.ts'
 export { NO_TABLE } from './run/phases/baseline.ts'
 export { conduct } from './run/phases/conduct.ts'
 export {

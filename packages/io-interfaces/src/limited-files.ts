@@ -1,5 +1,5 @@
-// Limits the open descriptors of a Files port: files not used recently are closed transparently, and reopened on their
-// next use. All logs of a broker share one such port. Files are also closed when the process runs out of descriptors,
+// Limits the open descriptors of a Files door: files not used recently are closed transparently, and reopened on their
+// next use. All logs of a broker share one such door. Files are also closed when the process runs out of descriptors,
 // and when the disk refuses to rename or remove them or their folder while they are open, as Windows does.
 
 import { assert } from '@actorlog/assert'
@@ -80,7 +80,7 @@ const EXHAUSTED: ReadonlySet<string> = new Set(['EMFILE', 'ENFILE'])
 /** How Windows refuses to replace or remove what is open. */
 const IN_USE: ReadonlySet<string> = new Set(['EPERM', 'EBUSY', 'EACCES'])
 
-/** The files of one limited port that its users have not closed. */
+/** The files of one limited door that its users have not closed. */
 class Pool {
   readonly files: Files
   readonly pinned = new Set<LimitedFile>()

@@ -1,4 +1,4 @@
-// Makes a case-sensitive Files port behave like the disks of other systems, so that storage and clusters can be tested
+// Makes a case-sensitive Files door behave like the disks of other systems, so that storage and clusters can be tested
 // against them anywhere.
 //
 //   case-insensitive   names keep their case, and are found in any case (macOS's default)

@@ -1,4 +1,4 @@
-// Paths as the Files port takes them: separated by '/', on Windows too, where they may begin with a drive or a server.
+// Paths as the Files door takes them: separated by '/', on Windows too, where they may begin with a drive or a server.
 
 /** `C:\…`, `C:/…` or `\\server\…`. In any other path a backslash is part of a name. */
 const WINDOWS_ABSOLUTE = /^(?:[a-z]:[\\/]|\\\\)/i

@@ -1,4 +1,4 @@
-// The port for verifying JSON Web Tokens, whose keys may have to be fetched.
+// The door for verifying JSON Web Tokens, whose keys may have to be fetched.
 
 /** What a signed token must satisfy. */
 export interface JwtOptions {

@@ -1,4 +1,4 @@
-// Regions of real files over TCP: the guarantees of the Sockets port with sendfile, and bytes that a truncation meets
+// Regions of real files over TCP: the guarantees of the Sockets door with sendfile, and bytes that a truncation meets
 // in the socket.
 import { once } from 'node:events'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'

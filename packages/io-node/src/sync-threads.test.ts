@@ -103,8 +103,8 @@ process.exit()`
 
 const HAS_PIPES = { skip: process.platform === 'win32' && 'it needs mkfifo' }
 t.test('a sync and a connection to localhost get past a full pool', HAS_PIPES, async (t) => {
-  const ports = new URL('./index.ts', import.meta.url).href
-  const words = ['--input-type=module', '--eval', BLOCKED_POOL, ports, t.testdir()]
+  const doors = new URL('./index.ts', import.meta.url).href
+  const words = ['--input-type=module', '--eval', BLOCKED_POOL, doors, t.testdir()]
   const env = { PATH: process.env['PATH'], UV_THREADPOOL_SIZE: '1' }
   const said = execFileSync(process.execPath, words, { env, encoding: 'utf8', timeout: 60_000 })
   t.equal(said, 'undefined false\n')

@@ -1,4 +1,4 @@
-// The client side of the Sockets port over TLS.
+// The client side of the Sockets door over TLS.
 
 import { isIP } from 'node:net'
 import process from 'node:process'

@@ -4,7 +4,7 @@ import type { JwtOptions, JwtVerdict, Tokens } from '@actorlog/io-interfaces'
 import type { JWTPayload } from 'jose'
 import { TokenKeys } from './token-keys.ts'
 
-/** The Tokens port in Node. */
+/** The Tokens door in Node. */
 export class NodeTokens implements Tokens {
   readonly #watched = new Map<JwtOptions, TokenKeys>()
 

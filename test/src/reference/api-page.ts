@@ -35,7 +35,9 @@ export function apiPage(): string {
     ...all
       .filter(({ path }) => SECTIONS.findLast(([, paths]) => paths.test(path))?.[0] === title)
       .sort((a, b) => rankOf(a) - rankOf(b) || a.name.localeCompare(b.name, 'en'))
-      .flatMap(paragraphsOf),
+      .flatMap(paragraphsOf)
+      // An instance of either class has the same members.
+      .map((text) => text.replaceAll('StatefulSystem', 'System')),
   ])
   return page('API', 'the comments of the public types', [
     'This page has what the package exports, and the types that the exports use. Your editor shows the same comments. In the examples, `cluster` is a running `Cluster`, and imports are left out. A `Duration` is a number of milliseconds, or text such as `500ms` or `10s`.',

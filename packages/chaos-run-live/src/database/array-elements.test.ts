@@ -1,6 +1,6 @@
 // What is checked in documents with arrays. test/compatibility/mongodb has such services on a server.
 import { arrayRowsOf, databaseAddress, findingsIn, withArrayRows } from '@actorlog/chaos-run'
-import { type DatabasePort, LIMITS, Surveyor } from '@actorlog/chaos-run/stores'
+import { type DatabaseDoor, LIMITS, Surveyor } from '@actorlog/chaos-run/stores'
 import type { Document } from 'mongodb'
 import initSqlJs from 'sql.js/dist/sql-wasm-inline.js'
 import t from 'tap'
@@ -24,9 +24,9 @@ async function checksOf(written: Document[], ...ignored: string[]) {
   async function* contents() {
     yield { name: 'c', documents, keys: [] }
   }
-  const port: DatabasePort = {
+  const port: DatabaseDoor = {
     name: 'DB',
-    address: databaseAddress('mongodb://localhost/shop') as DatabasePort['address'],
+    address: databaseAddress('mongodb://localhost/shop') as DatabaseDoor['address'],
     now: () => 0,
     read: async (work) => {
       const copy = new sqlite.Database()

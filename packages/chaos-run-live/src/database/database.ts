@@ -1,13 +1,13 @@
 // One database of a run: runs its queries one after another, and connects again after a failure.
 
 import { addressText, type DatabaseAddress } from '@actorlog/chaos-run'
-import type { DatabasePort, Query } from '@actorlog/chaos-run/stores'
+import type { DatabaseDoor, Query } from '@actorlog/chaos-run/stores'
 import { messageOf } from '../run-context.ts'
 import { openSession } from './open-session.ts'
 import type { Session } from './session.ts'
 
 /** A database that is only read. */
-export class Database implements DatabasePort {
+export class Database implements DatabaseDoor {
   readonly address: DatabaseAddress
   readonly name: string
   readonly #signal: AbortSignal

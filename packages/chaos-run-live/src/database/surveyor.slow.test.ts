@@ -48,8 +48,8 @@ t.test('a failed search for dead letters is reported', async (t) => {
   const { database, write, folder } = setUp(t)
   await write(['create table failed (ref text)'])
   const plan = { stores: [{ name: 'a', stored: 'select 1' }] }
-  const ports = { open: () => database, now: () => 0 }
-  const databases = new RunDatabases([database], plan as never, ports as never)
+  const doors = { open: () => database, now: () => 0 }
+  const databases = new RunDatabases([database], plan as never, doors as never)
   await databases.open()
   await write(inserts('failed'))
   t.equal((await databases.written(true)).whyTablesUnread, undefined)

@@ -1,7 +1,7 @@
 // Lists the tables of a database, with their columns.
 
 import type { Column, DatabaseAddress, Dialect, Table } from '../index.ts'
-import type { Query } from './ports.ts'
+import type { Query } from './doors.ts'
 
 /** More than a service has; of a shared database, the rest is left out. */
 const COLUMNS_READ_MAX = 50_000

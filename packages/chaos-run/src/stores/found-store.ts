@@ -10,7 +10,7 @@ import {
   idsQuery,
   isParsedByReader,
 } from '../index.ts'
-import { messageOf } from './ports.ts'
+import { messageOf } from './doors.ts'
 import { selected } from './selected.ts'
 import type { Surveyor } from './surveyor.ts'
 

@@ -32,9 +32,9 @@ import {
   whyWaiting,
   withArrayRows,
 } from '../index.ts'
+import { type DatabaseDoor, type DatabaseDoors, type GivenDatabase, messageOf } from './doors.ts'
 import { FoundStoreIds } from './found-store.ts'
 import type { CheckedTable } from './other-tables.ts'
-import { type DatabasePort, type DatabasePorts, type GivenDatabase, messageOf } from './ports.ts'
 import { type Depth, LIMITS, Surveyor } from './surveyor.ts'
 
 /** Those of all databases of one run. */
@@ -45,7 +45,7 @@ export class FoundTables implements TableSearch {
   readonly #given: readonly GivenDatabase[]
   readonly #surveyors: readonly Surveyor[]
   readonly #ignored: readonly string[]
-  readonly #ports: DatabasePorts
+  readonly #doors: DatabaseDoors
   readonly #own = new OwnChanges()
   /** For each start, the requests up to then. */
   readonly #before: ReadonlySet<string>[] = []
@@ -53,17 +53,17 @@ export class FoundTables implements TableSearch {
   #arrays: readonly ArrayRows[] = []
 
   constructor(
-    databases: readonly (GivenDatabase & { readonly port: DatabasePort })[],
+    databases: readonly (GivenDatabase & { readonly door: DatabaseDoor })[],
     ignored: readonly string[],
-    ports: DatabasePorts,
+    doors: DatabaseDoors,
     withoutResults: readonly string[] = [],
   ) {
     this.#given = databases
     this.#ignored = ignored
-    this.#ports = ports
+    this.#doors = doors
     this.#surveyors = databases.map(
-      ({ port, name }) =>
-        new Surveyor(port, databases[1] ? name : undefined, LIMITS, [
+      ({ door, name }) =>
+        new Surveyor(door, databases[1] ? name : undefined, LIMITS, [
           ...ignored,
           ...withoutResults,
         ]),
@@ -190,7 +190,7 @@ export class FoundTables implements TableSearch {
   }
 
   optionFor(names: readonly string[]): string {
-    return `--ignore-table ${this.#ports.shellWord(names.join())}`
+    return `--ignore-table ${this.#doors.shellWord(names.join())}`
   }
 
   /** Why a total has no value that means anything: its table is one whose rows are being deleted. */
@@ -224,13 +224,13 @@ export class FoundTables implements TableSearch {
     const tables = store.sources.map(({ table }) => table)
     const surveyor = tables[0] && this.#surveyors[this.#positionOf(tables[0])]
     if (surveyor === undefined) return []
-    const ids = new FoundStoreIds(store, surveyor, this.#ports.now)
+    const ids = new FoundStoreIds(store, surveyor, this.#doors.now)
     try {
       await ids.open(requests)
       this.#stores.set(store, ids)
       this.readers.set(
         store.name,
-        followStore([], () => ids.read(), this.#ports.now),
+        followStore([], () => ids.read(), this.#doors.now),
       )
       return []
     } catch (error) {
@@ -285,7 +285,7 @@ export class FoundTables implements TableSearch {
       })),
       unchecked,
       lines: [
-        ...planLinesOf(choice, this.#ports.shellWord),
+        ...planLinesOf(choice, this.#doors.shellWord),
         // The application may yet create such a table under faults.
         ...this.#ignored.flatMap((name) =>
           choice.survey.excused.includes(name)

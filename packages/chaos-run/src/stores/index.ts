@@ -1,13 +1,14 @@
 // Reads what an application stores outside Kafka: its tables, the output of the user's commands, and its calls.
-export { FoundStoreIds } from './found-store.ts'
+
 export type {
-  DatabasePort,
-  DatabasePorts,
+  DatabaseDoor,
+  DatabaseDoors,
   GivenDatabase,
   Query,
   Receiver,
-  StorePorts,
-} from './ports.ts'
+  StoreDoors,
+} from './doors.ts'
+export { FoundStoreIds } from './found-store.ts'
 export { queriesOf, RunDatabases } from './run-databases.ts'
 export { openStores, type Stores } from './run-stores.ts'
 export { storedIds, storedTotal } from './stored-ids.ts'

@@ -1,7 +1,7 @@
 // Reads the new rows of the tables that are not known to hold results, since a missing input may turn up in them.
 
 import { type Cells, type FinalLogs, type Table, type TableSurvey, tableName } from '../index.ts'
-import { type DatabasePort, messageOf } from './ports.ts'
+import { type DatabaseDoor, messageOf } from './doors.ts'
 import { LIMITS, Surveyor } from './surveyor.ts'
 
 /** A slow read leaves a long gap. A quick read leaves none: the look after a fault must see its dead letters. */
@@ -38,10 +38,10 @@ export class OtherTables {
   #last: Promise<WrittenTables> = Promise.resolve({ tables: [], whyTablesUnread: undefined })
   #dueMs = Number.NEGATIVE_INFINITY
 
-  constructor(databases: readonly DatabasePort[], now: () => number) {
+  constructor(databases: readonly DatabaseDoor[], now: () => number) {
     this.#now = now
     this.#surveyors = databases.map(
-      (port) => new Surveyor(port, databases[1] ? port.name : undefined, LIMITS, this.#unread),
+      (door) => new Surveyor(door, databases[1] ? door.name : undefined, LIMITS, this.#unread),
     )
   }
 

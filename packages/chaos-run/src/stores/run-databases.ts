@@ -3,15 +3,15 @@
 import type { Plan } from '@actorlog/chaos/plan'
 import { queryOf, ScenarioError } from '@actorlog/chaos/scenario'
 import { tablesWithoutResults } from '../index.ts'
-import { FoundTables } from './found-tables.ts'
-import { OtherTables, type WrittenTables } from './other-tables.ts'
 import {
   type CommandLine,
-  type DatabasePort,
-  type DatabasePorts,
+  type DatabaseDoor,
+  type DatabaseDoors,
   type GivenDatabase,
   messageOf,
-} from './ports.ts'
+} from './doors.ts'
+import { FoundTables } from './found-tables.ts'
+import { OtherTables, type WrittenTables } from './other-tables.ts'
 import { selected } from './selected.ts'
 
 /** The stores and totals of a plan that are given as SQL. */
@@ -30,16 +30,16 @@ export class RunDatabases {
   /** Undefined if a query of the user's says what to check instead. */
   readonly tables: FoundTables | undefined
   readonly #others: OtherTables
-  readonly #databases: readonly DatabasePort[]
+  readonly #databases: readonly DatabaseDoor[]
 
   /** Throws a ScenarioError for a query that has no database. */
   constructor(
     given: readonly GivenDatabase[],
     plan: Pick<Plan, 'databases' | 'ignoreTables' | 'roles' | 'stores' | 'totals'>,
-    ports: DatabasePorts,
+    doors: DatabaseDoors,
   ) {
-    const opened = given.map((each) => ({ ...each, port: ports.open(each) }))
-    this.#databases = opened.map(({ port }) => port)
+    const opened = given.map((each) => ({ ...each, door: doors.open(each) }))
+    this.#databases = opened.map(({ door }) => door)
     const [queries, { ignoreTables = [] }] = [queriesOf(plan), plan]
     for (const { database } of queries) this.#databaseOf(database)
     if (queries.length > 0 && ignoreTables.length > 0)
@@ -49,9 +49,9 @@ export class RunDatabases {
       )
     const finds = plan.databases !== undefined && queries.length === 0
     this.tables = finds
-      ? new FoundTables(opened, ignoreTables, ports, tablesWithoutResults(plan))
+      ? new FoundTables(opened, ignoreTables, doors, tablesWithoutResults(plan))
       : undefined
-    this.#others = new OtherTables(this.#databases, ports.now)
+    this.#others = new OtherTables(this.#databases, doors.now)
   }
 
   /** Before the applications start. Throws a ScenarioError if a database cannot be read. */
@@ -92,7 +92,7 @@ export class RunDatabases {
     })
   }
 
-  #databaseOf(name: string | undefined): DatabasePort {
+  #databaseOf(name: string | undefined): DatabaseDoor {
     const all = this.#databases
     const [found, other] = all.filter((each) => each.name === (name ?? each.name))
     if (found !== undefined && other === undefined) return found

@@ -10,7 +10,7 @@ import {
   type RunWorld,
   type StoreReader,
 } from '../index.ts'
-import { type CommandLine, messageOf, type Receiver, type StorePorts } from './ports.ts'
+import { type CommandLine, messageOf, type Receiver, type StoreDoors } from './doors.ts'
 import type { RunDatabases } from './run-databases.ts'
 import { storedTotal } from './stored-ids.ts'
 
@@ -37,7 +37,7 @@ export interface Stores {
 /** Starts the receivers, and reads what the others hold before the application starts. */
 export async function openStores(
   { stores: plans = [], totals }: Pick<Plan, 'stores' | 'totals'>,
-  ports: StorePorts,
+  doors: StoreDoors,
   databases?: RunDatabases,
 ): Promise<Stores> {
   const env: Record<string, string> = {}
@@ -50,7 +50,7 @@ export async function openStores(
   for (const value of tables?.oldValues() ?? []) use(value)
   for (const plan of plans) {
     if ('receiver' in plan) {
-      const receiver = await ports.startReceiver(plan.receiver)
+      const receiver = await doors.startReceiver(plan.receiver)
       receivers.push(receiver)
       env[plan.receiver] = receiver.url
       readers.set(plan.name, async () => receiver.read())
@@ -58,7 +58,7 @@ export async function openStores(
     }
     const ids = (): Promise<readonly string[] | string> =>
       selectedBy(plan.name, plan.stored, databases, (all) => all) ??
-      ports.printedIds(plan.name, plan.stored)
+      doors.printedIds(plan.name, plan.stored)
     const earlier = await ids()
     if (typeof earlier === 'string' && !NO_TABLE.test(earlier)) {
       readers.set(plan.name, async () => earlier)
@@ -66,9 +66,9 @@ export async function openStores(
     }
     const old = typeof earlier === 'string' ? [] : earlier
     for (const id of old) use(id)
-    readers.set(plan.name, followStore(old, ids, ports.now))
+    readers.set(plan.name, followStore(old, ids, doors.now))
   }
-  const firstNumber = plans[0] || totals || tables ? freeNumber(used, ports) : undefined
+  const firstNumber = plans[0] || totals || tables ? freeNumber(used, doors) : undefined
   return {
     env,
     inWorld: () => ({
@@ -78,7 +78,7 @@ export async function openStores(
         selectedBy(total.table ? 'its sum' : 'the total', total.command, databases, (all) =>
           storedTotal(all.join('\n')),
         ) ??
-        ports.printedTotal(total.command),
+        doors.printedTotal(total.command),
       ...(tables && { tables }),
     }),
     notes: () => [
@@ -108,11 +108,11 @@ function reusedKeys({ reused: story }: Receiver): ApplicationFinding[] {
 }
 
 /** At random, since the application may remember ids in tables that no command reads. */
-function freeNumber(used: ReadonlySet<number>, ports: StorePorts): number {
+function freeNumber(used: ReadonlySet<number>, doors: StoreDoors): number {
   const blocks = Array.from({ length: FIRST_NUMBER_MAX / BLOCK - 1 }, (_, at) => at + 1)
   const free = blocks.filter((block) => !used.has(block) && !used.has(block + 1))
   const choices = free.length > 0 ? free : blocks
-  return (choices[ports.randomBelow(choices.length)] ?? 1) * BLOCK + 1
+  return (choices[doors.randomBelow(choices.length)] ?? 1) * BLOCK + 1
 }
 
 /** What `read` makes of the values of a query, or why those are unknown. Undefined if the command is no query. */

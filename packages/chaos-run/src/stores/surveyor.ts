@@ -18,7 +18,7 @@ import {
   withoutExcused,
 } from '../index.ts'
 import { tablesOf } from './catalogue.ts'
-import { type DatabasePort, messageOf, type Query } from './ports.ts'
+import { type DatabaseDoor, messageOf, type Query } from './doors.ts'
 
 /** What one look may cost. */
 export interface Limits {
@@ -87,7 +87,7 @@ interface Known {
 
 /** The surveys of one database. */
 export class Surveyor {
-  readonly database: DatabasePort
+  readonly database: DatabaseDoor
   /** Rules refer to the columns, so a new field of a collection is only named among its `lateColumns`. */
   keepsColumns = false
   readonly #label: string | undefined
@@ -99,7 +99,7 @@ export class Surveyor {
 
   /** `label` is the name of the database, if the run has several. What `ignored` names is not read. */
   constructor(
-    database: DatabasePort,
+    database: DatabaseDoor,
     label?: string,
     limits: Limits = LIMITS,
     ignored: readonly string[] = [],

@@ -1,4 +1,4 @@
-// Observes the connections between clients and brokers at the Sockets port. Brokers know nothing of it, so a cluster
+// Observes the connections between clients and brokers at the Sockets door. Brokers know nothing of it, so a cluster
 // without a tap pays nothing.
 
 import { MalformedError, Reader } from '@actorlog/bytes'

@@ -1,12 +1,12 @@
-// The model's backend behind the ports through which a live run reads tables, commands and receivers.
+// The model's backend behind the doors through which a live run reads tables, commands and receivers.
 import type { Plan } from '@actorlog/chaos/plan'
 import {
-  type DatabasePort,
-  type DatabasePorts,
+  type DatabaseDoor,
+  type DatabaseDoors,
   type GivenDatabase,
   openStores,
   RunDatabases,
-  type StorePorts,
+  type StoreDoors,
   type Stores,
 } from '@actorlog/chaos-run/stores'
 import type { ModelBackend } from './model-backend.ts'
@@ -35,11 +35,11 @@ export async function openModelStores(
     await clock.sleep(COMMAND_MS)
     return command === INVOICES ? [...backend.invoices.values()] : backend.effects
   }
-  const ports: StorePorts & DatabasePorts = {
+  const doors: StoreDoors & DatabaseDoors = {
     now: clock.now,
     shellWord: (word) => `'${word}'`,
     randomBelow: () => 0,
-    open: (given) => portOf(given, backend, clock),
+    open: (given) => doorOf(given, backend, clock),
     startReceiver: async () => ({ url: '', read: () => backend.calls, reused: [] }),
     printedIds: async (_name, command) => (await rowsOf(command)).map(({ id }) => id),
     printedTotal: async (command) =>
@@ -51,12 +51,12 @@ export async function openModelStores(
       ...(hasProxy && { proxy: env }),
     }),
   )
-  const databases = new RunDatabases(given, plan, ports)
+  const databases = new RunDatabases(given, plan, doors)
   await databases.open()
-  return await openStores(plan, ports, databases)
+  return await openStores(plan, doors, databases)
 }
 
-function portOf(given: GivenDatabase, { database }: ModelBackend, clock: Clock): DatabasePort {
+function doorOf(given: GivenDatabase, { database }: ModelBackend, clock: Clock): DatabaseDoor {
   let last: Promise<unknown> = Promise.resolve()
   return {
     ...{ name: given.name, address: given.address, now: clock.now },

@@ -5,8 +5,8 @@ import {
   type ApplicationReport,
   conduct,
   FinalLogs,
+  type HttpDoor,
   type HttpOutcome,
-  type HttpPort,
   type RunEvent,
   type RunRequest,
   type RunStep,
@@ -239,7 +239,7 @@ class BatteryRun {
     }
   }
 
-  #http(): HttpPort {
+  #http(): HttpDoor {
     const random = this.#world.random('uuids')
     const late: HttpOutcome = { type: 'unanswered', why: 'it timed out' }
     return {

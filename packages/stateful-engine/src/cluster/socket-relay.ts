@@ -58,7 +58,7 @@ export function serveSockets(main: Thread, sockets: Pick<Sockets, 'connect'>): v
 
 type Control = 'pause' | 'resume' | 'end' | 'destroy'
 
-/** The other end, as a client's port to the network. */
+/** The other end, as a client's door to the network. */
 export class RelayedSockets implements Pick<Sockets, 'connect'> {
   readonly #thread: Thread
   readonly #sockets = new Map<number, RelayedSocket>()

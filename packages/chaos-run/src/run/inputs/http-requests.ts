@@ -28,7 +28,7 @@ export interface HttpRequest {
 }
 
 /** How a world reaches the application's web API. */
-export interface HttpPort {
+export interface HttpDoor {
   /** The port that the instances of a slot get for `{{port}}`. */
   portOf(slot: number): number | undefined
   /** Differs between runs: a store of the application may remember the ids of an earlier one. */
@@ -145,7 +145,7 @@ export class HttpRequests {
     return last?.kind === 'refusal' ? Math.max(0, last.atMs + (last.forMs ?? 0) - world.nowMs) : 0
   }
 
-  async #send(http: HttpPort, params: HttpParams, workload: number, turn: number): Promise<void> {
+  async #send(http: HttpDoor, params: HttpParams, workload: number, turn: number): Promise<void> {
     const { history, world } = this.#context
     const slot = turn % this.#instances.slots
     const n = ++this.#made

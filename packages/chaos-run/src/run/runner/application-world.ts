@@ -15,7 +15,7 @@ import type { RunEvent } from '../../tap/events.ts'
 import type { FinalLogs } from '../../tap/final-logs.ts'
 import type { FaultWorld } from '../faults/fault-schedule.ts'
 import type { FeedSource } from '../inputs/feeds.ts'
-import type { HttpPort } from '../inputs/http-requests.ts'
+import type { HttpDoor } from '../inputs/http-requests.ts'
 import type { Supervision } from './instances.ts'
 import type { ApplicationRunner } from './runner.ts'
 
@@ -63,7 +63,7 @@ export interface ApplicationWorld extends Pick<World, 'nowMs' | 'later' | 'rando
   /** Starts the process of a slot, counted from 0; of several applications, that of the one named. */
   launch(slot: number, events: ProcessEvents, application?: string): Promise<ApplicationProcess>
   /** For `http` workloads, which a simulation does not have. */
-  readonly http?: HttpPort
+  readonly http?: HttpDoor
   /**
    * The signals that cannot be delivered here, each with the cause. Without SIGTERM, `stop` kills at once. A launch may
    * add SIGSTOP.

@@ -2,8 +2,8 @@
 
 import { randomInt } from 'node:crypto'
 import {
-  type DatabasePorts,
-  type StorePorts,
+  type DatabaseDoors,
+  type StoreDoors,
   storedIds,
   storedTotal,
 } from '@actorlog/chaos-run/stores'
@@ -26,7 +26,7 @@ const FAILURE = /^(\S+: )*(error|fatal|parse error|runtime error)\b|could not co
 type Context = Pick<RunContext, 'env' | 'signal' | 'now'>
 
 /** Whatever they start ends when the signal aborts. */
-export function storePorts(context: Context): StorePorts & DatabasePorts {
+export function storeDoors(context: Context): StoreDoors & DatabaseDoors {
   const { env, signal, now } = context
   return {
     now,

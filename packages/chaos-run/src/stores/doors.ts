@@ -22,7 +22,7 @@ export interface GivenDatabase {
 }
 
 /** A database that is only read. */
-export interface DatabasePort {
+export interface DatabaseDoor {
   readonly address: DatabaseAddress
   /** Its variable, by which a query chooses among several databases. */
   readonly name: string
@@ -33,8 +33,8 @@ export interface DatabasePort {
 }
 
 /** The world around the databases of a run. */
-export interface DatabasePorts {
-  open(database: GivenDatabase): DatabasePort
+export interface DatabaseDoors {
+  open(database: GivenDatabase): DatabaseDoor
   /** Ms since the start of the run. */
   now(): number
   /** One argument of a command that is meant to be pasted into a shell. */
@@ -51,7 +51,7 @@ export interface Receiver {
 }
 
 /** The world around the stores that are no queries. A text in the place of a result says why that is unknown. */
-export interface StorePorts {
+export interface StoreDoors {
   /** Ms since the start of the run. */
   now(): number
   /** Stands in for the API whose URL is in this variable. */
