@@ -24,6 +24,7 @@ import { scriptTable } from '@actorlog/container-stand-in/scripts'
 import { routes } from '@actorlog/http-api/testing'
 import { groupLag } from '@actorlog/operations/groups'
 import t from 'tap'
+import { main } from './main.ts'
 
 t.setTimeout(600_000)
 
@@ -64,7 +65,7 @@ async function command({ cluster, env, folder }: BrokenCluster, line: string, { 
     words.push('--timeout', waits ? `${WAITING_MS}ms` : '2m')
   const beganAt = performance.now()
   const stdin = Readable.from([Buffer.from('a record\n')])
-  const { code, stdout, stderr } = await runAttended({ env, stdin, interrupted }, words)
+  const { code, stdout, stderr } = await runAttended({ env, stdin, interrupted }, words, main)
   const isLate = waits === true && performance.now() - beganAt > WAITING_MS_MAX
   return { code, output: stdout, names: stderr, isLate }
 }

@@ -300,7 +300,7 @@ t.test('no process of the application stays, however the run ends', async (t) =>
 })
 
 t.test('exec passes on the exit code', async (t) => {
-  const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
+  const cli = fileURLToPath(new URL('./testing/program-main.ts', import.meta.url))
   const script = `require('node:child_process').spawnSync(process.execPath, process.argv.slice(1), { stdio: 'inherit' })
     process.exit(7)`
   const command = [node, '-e', script, cli, 'topic', 'list']

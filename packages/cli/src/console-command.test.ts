@@ -5,7 +5,7 @@ import { PassThrough } from 'node:stream'
 import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
-import { main } from './testing/whole-main.ts'
+import { main } from './testing/without-containers.ts'
 
 const cluster = await Cluster.start({
   brokers: 1,

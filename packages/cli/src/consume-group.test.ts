@@ -13,7 +13,7 @@ import t from 'tap'
 import { CommandHome } from './testing/command-line.ts'
 import { startHeld } from './testing/held-writes.ts'
 
-const PROGRAM = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
+const PROGRAM = fileURLToPath(new URL('./testing/program-main.ts', import.meta.url))
 const RECORDS = 2_000
 const BATCH = 64
 

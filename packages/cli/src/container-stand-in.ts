@@ -20,9 +20,13 @@ export interface ContainerStandIn {
   /** Runs one of Kafka's scripts, such as `kafka-topics.sh`. */
   runScript(file: string, words: Words, io: Io): Promise<number>
   /** `generate scripts`, for one folder. */
-  writeScripts(folder: string, warn: Warn): Promise<void>
+  writeScripts(program: string, folder: string, warn: Warn): Promise<void>
   /** Kafka's scripts for the command of `exec`, and the path that leads to them. */
-  temporaryScripts(env: Io['env'], warn: Warn): Promise<Disposable & { env: Io['env'] }>
+  temporaryScripts(
+    program: string,
+    env: Io['env'],
+    warn: Warn,
+  ): Promise<Disposable & { env: Io['env'] }>
   /** `generate image`. */
   generateImage(io: Io, tag: string): Promise<void>
   /** Runs a program of actorlog's image. */

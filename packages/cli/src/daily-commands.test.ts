@@ -158,7 +158,7 @@ t.test('completion knows commands, flags, choices and topics', async (t) => {
 
 const noBash = process.platform === 'win32' && 'Windows has no bash'
 t.test('bash completes with the script', { skip: noBash }, async (t) => {
-  const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
+  const cli = fileURLToPath(new URL('./testing/program-main.ts', import.meta.url))
   const script = `actorlog() { "${process.execPath}" "${cli}" "$@"; }; eval "$(actorlog completion bash)"
     COMP_LINE='actorlog snapshot re' COMP_POINT=20 _actorlog; echo "\${COMPREPLY[@]}"`
   t.equal(execFileSync('bash', ['-c', script], { encoding: 'utf8' }), 'restore\n')

@@ -31,11 +31,13 @@ export interface Io {
   command?(): Command
   /** Has the process end with the command. A user's module may have opened connections or set timers. */
   exitWhenDone?(): void
+  /** The file of the program, for a command that starts it again or writes a script that does. */
+  readonly program: string
   readonly containerStandIn: ContainerStandIn
 }
 
 /** The part of `Io` that a process or a test gives. */
-export type ProcessIo = Omit<Io, 'containerStandIn'>
+export type ProcessIo = Omit<Io, 'program' | 'containerStandIn'>
 
 /** The command line of the program, which adds the rest of `Io`. */
 export type WholeMain = (words: readonly string[], io: ProcessIo) => Promise<number>

@@ -105,17 +105,6 @@ t.test('the flag lets a scenario have what 4.4 has brought', async (t) => {
   )
 })
 
-t.test('a broker passes UnregisterController on to the active controller', async (t) => {
-  await using cluster = await Cluster.start({ brokers: 2, port: 'auto', kafkaVersion: '4.4' })
-  for (const address of cluster.bootstrapServers.split(',')) {
-    const words = ['unregister-controller', '--id', '7', '--bootstrap-server', address]
-    t.match(await runCommand('kafka-cluster', ...words), {
-      code: 1,
-      stderr: /Controller ID 7 is not currently registered/,
-    })
-  }
-})
-
 t.test('a directory of a later release is refused, and stays as it is', async (t) => {
   const dir = t.testdir()
   await (await start(dir)).close()

@@ -21,7 +21,7 @@ import { table } from './output/table.ts'
 import { banner, eventJson, eventLine } from './start/banner.ts'
 import { failureOf } from './start/failure.ts'
 import { Keys } from './start/keys.ts'
-import { main } from './testing/whole-main.ts'
+import { main } from './testing/without-containers.ts'
 import { commandFirst } from './words.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'actorlog-output-'))

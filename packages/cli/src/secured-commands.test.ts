@@ -22,7 +22,7 @@ acls: [{ principal: 'User:app', operation: describe, topic: orders }]
 )
 
 t.test("exec gives its command the file's cluster, and the way in", async (t) => {
-  const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
+  const cli = fileURLToPath(new URL('./testing/program-main.ts', import.meta.url))
   const done = await home.run('exec', '--config', config, process.execPath, cli, 'topic', 'list')
   t.match(done, { code: 0, stdout: /orders/ })
   t.notMatch(done.stdout + done.stderr, /salaries|hunter2/)
@@ -74,7 +74,4 @@ t.test('an unknown client property is refused, and a known one may have no effec
   t.match(await withFile('rack=north'), idle, "a file may be an application's too")
   t.match(await withFile('commit.interval.ms=100\nclient.name=shop'), idle, 'of Kafka Streams')
   t.match(await topics('-X', 'log_level=3', '-X', 'config.providers=env'), idle)
-  writeFileSync(file, 'securty.protocol=ssl')
-  const script = ['--bootstrap-server', cluster.bootstrapServers, '--command-config', file]
-  t.match(await home.run('kafka-topics', '--list', ...script), idle, 'as in Kafka')
 })

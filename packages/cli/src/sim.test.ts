@@ -8,7 +8,7 @@ import t, { containing } from 'tap'
 import type { Out } from './io.ts'
 import { ProgressLine } from './output/progress-line.ts'
 import { FIRST_LOOK } from './sim/first-look.ts'
-import { main } from './testing/whole-main.ts'
+import { main } from './testing/without-containers.ts'
 
 // Simulations are slow where others want the processor too.
 t.setTimeout(180_000)

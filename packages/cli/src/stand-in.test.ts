@@ -11,9 +11,9 @@ import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
 import { isFree } from './start/ports.ts'
 import { CommandHome, WITH_SIGNALS } from './testing/command-line.ts'
-import { main } from './testing/whole-main.ts'
+import { main } from './testing/without-containers.ts'
 
-const cli = fileURLToPath(new URL('../../actorlog/src/cli.ts', import.meta.url))
+const cli = fileURLToPath(new URL('./testing/program-main.ts', import.meta.url))
 const node = process.execPath
 const home = new CommandHome()
 t.teardown(() => home.end())

@@ -81,16 +81,3 @@ t.test('-b with SSL:// does not connect in clear text', async (t) => {
   )
   t.match(listed.stderr, /TLS_FAILED/)
 })
-
-t.test("kafka-console-consumer keeps Kafka's default, and reads aborted records", async (t) => {
-  const tx = await cluster.producer({ transactionalId: 'undone' }).transaction()
-  await tx.send('undone', { value: 'aborted' })
-  await tx.abort()
-  await cluster.producer().send('undone', { value: 'plain' })
-  const server = ['--bootstrap-server', cluster.bootstrapServers]
-  const flags = [...server, '--topic', 'undone', '--from-beginning', '--max-messages', '1']
-  const first = async (...more: string[]): Promise<string> =>
-    (await runCommand('kafka-console-consumer', ...flags, ...more)).stdout
-  t.equal(await first(), 'aborted\n')
-  t.equal(await first('--isolation-level', 'read_committed'), 'plain\n')
-})

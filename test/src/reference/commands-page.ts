@@ -33,6 +33,7 @@ export async function commandsPage(): Promise<string> {
     stdout: stream,
     stderr: stream,
     interrupted,
+    program: 'actorlog',
     containerStandIn,
   })
   const contents = helpSections.map((section) => {

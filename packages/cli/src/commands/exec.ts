@@ -197,7 +197,7 @@ async function execute(
   // The name would win over the addresses, and send a `topic delete` of the command to another cluster.
   // An inherited release is that of an outer `exec`.
   const { ACTORLOG_NAME: _, ACTORLOG_REPLACED_RELEASE: __, ...inherited } = io.env
-  using scripts = await io.containerStandIn.temporaryScripts(inherited, warn)
+  using scripts = await io.containerStandIn.temporaryScripts(io.program, inherited, warn)
   const env = { ...inherited, ...scripts.env, ...ofCluster }
   const code = await runCommand(io, words, env, lines, (pid) => claim?.commandStarted(pid))
   flush()

@@ -35,7 +35,8 @@ export function generateCommand(io: Io, exit: (code: number) => void): Command {
         .argument('<folder...>')
         .action(async (folders: string[]) => {
           const warn = warner(io, { json: false, quiet: false })
-          for (const folder of folders) await io.containerStandIn.writeScripts(folder, warn)
+          for (const folder of folders)
+            await io.containerStandIn.writeScripts(io.program, folder, warn)
         }),
     )
     .addCommand(

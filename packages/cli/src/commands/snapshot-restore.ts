@@ -4,7 +4,6 @@ import { accessSync, constants, existsSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import type { Client } from '@actorlog/client'
-import { ownProgram } from '@actorlog/cluster-api/start'
 import { makeSnapshotFolder } from '@actorlog/user-io/state-folder'
 import { plural, shellWord, someOf } from '@actorlog/user-io/text'
 import { customAlphabet } from 'nanoid'
@@ -21,7 +20,6 @@ import { planRestore, restoreSnapshot } from '../snapshots/restore.ts'
 import type { SnapshotCounts } from '../snapshots/save.ts'
 import type { Settlement } from '../snapshots/settle.ts'
 
-const program = ownProgram()
 /** Without the characters that Kafka confuses in the names of topics. */
 const newId = customAlphabet('0123456789abcdefghijklmnopqrstuvwxyz', 8)
 
@@ -49,7 +47,7 @@ export async function restore(
   let guard: Guard | undefined
   let last: Settlement | undefined
   const record = async (settlement: Settlement): Promise<void> => {
-    guard ??= new Guard(io, program)
+    guard ??= new Guard(io, io.program)
     await guard.order({ globals, settlement })
     last = settlement
   }

@@ -2,7 +2,6 @@
 // restarted if it crashes.
 
 import { dirname } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/start'
 import type { Warn } from '@actorlog/user-io'
 import { checkedName, shortPath } from '@actorlog/user-io/state-folder'
 import { type Command, Option } from 'commander'
@@ -33,7 +32,6 @@ import type { StartOptions } from '../start/start-options.ts'
 
 type Options = Record<string, unknown>
 
-const program = ownProgram()
 const DEFAULTS: FlagDefaults = { port: '9092', registryPort: '8081' }
 
 export function startCommand(io: Io, exit: (code: number) => void): Command {
@@ -112,7 +110,7 @@ export async function claimAndStart(
     if (message.type === 'ready') image?.showImageReady(io, globals, options, message.ready)
   }
   if (flags['detach'] !== true) return exit(await attended(io, globals, options, own, { heard }))
-  const ready = await detach(io, globals, options, own, program)
+  const ready = await detach(io, globals, options, own, io.program)
   showReady(io, globals, ready, { keys: false, pid: readRunFile(io.env, name)?.pid })
 }
 
@@ -133,7 +131,7 @@ export async function prepared(
       project,
     )
     if (foreign !== undefined) warn(foreign)
-    own.update({ folder: options.folder, files: copyProgram(io.env, dirname(program), warn) })
+    own.update({ folder: options.folder, files: copyProgram(io.env, dirname(io.program), warn) })
     return options
   } catch (error) {
     own.release()

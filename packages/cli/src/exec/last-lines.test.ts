@@ -5,7 +5,7 @@ import t from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
 
 const node = process.execPath
-const cli = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
+const cli = fileURLToPath(new URL('../testing/program-main.ts', import.meta.url))
 const clients = fileURLToPath(new URL('./fixtures/clients-main.ts', import.meta.url))
 const home = new CommandHome()
 t.teardown(() => home.end())

@@ -9,7 +9,7 @@ import { ACTIONS, judge, type Round } from './fixtures/process-judge.ts'
 
 t.setTimeout(searchSize(600_000, 3_600_000))
 
-const program = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
+const program = fileURLToPath(new URL('../testing/program-main.ts', import.meta.url))
 
 const known: Record<string, Round[]> = {
   'starts at the same moment': [{ actions: ['start', 'start', 'start if not running'] }],

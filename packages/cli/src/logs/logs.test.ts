@@ -5,7 +5,7 @@ import { Client } from '@actorlog/client'
 import { logFile } from '@actorlog/user-io/state-folder'
 import t, { containing } from 'tap'
 import { CommandHome } from '../testing/command-line.ts'
-import { main } from '../testing/whole-main.ts'
+import { main } from '../testing/without-containers.ts'
 
 t.setTimeout(240_000)
 

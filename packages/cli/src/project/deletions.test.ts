@@ -11,7 +11,7 @@ import { CommandHome } from '../testing/command-line.ts'
 
 t.setTimeout(300_000)
 
-const CLI = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
+const CLI = fileURLToPath(new URL('../testing/program-main.ts', import.meta.url))
 const START = 'start -d -n 1 -p auto --memory --topic orders --schema-registry-port auto'
 const DELETING = [
   'snapshot restore seeded -y',

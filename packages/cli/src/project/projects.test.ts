@@ -100,7 +100,7 @@ t.test('the name in the file chooses the cluster of every command', async (t) =>
   t.match((await shop.run('topic', 'list')).stdout, /orders/)
   t.match((await bank.run('topic', 'list')).stdout, /payments/)
   t.match(await bank.json('status', '--name', 'shop'), { name: 'shop', project: shop.folder })
-  const cli = new URL('../../../actorlog/src/cli.ts', import.meta.url)
+  const cli = new URL('../testing/program-main.ts', import.meta.url)
   const inner = [process.execPath, realpathSync(cli), 'topic', 'list']
   const under = await bank.run('exec', '-n', '1', '--topic', 'inner', '--', ...inner)
   t.match(under.stdout, /inner/, 'under exec, a command means the cluster of exec')
@@ -164,7 +164,7 @@ t.test('a file with a name counts in the subfolders of its project', async (t) =
   t.match(await below.json(...START, '--if-not-running'), { name: 'shop', configFile })
   const list = [
     process.execPath,
-    realpathSync(new URL('../../../actorlog/src/cli.ts', import.meta.url)),
+    realpathSync(new URL('../testing/program-main.ts', import.meta.url)),
     'topic',
     'list',
   ]

@@ -216,7 +216,7 @@ t.test('Ctrl-C after the old topic was deleted puts it back', async (t) => {
 
 t.test('so does kill -9 of the command', async (t) => {
   const replaced = await longRestore()
-  const program = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
+  const program = fileURLToPath(new URL('../testing/program-main.ts', import.meta.url))
   const words = ['snapshot', 'restore', join(home, 'edited.gz'), '--yes', ...address]
   const child = spawn(process.execPath, [program, ...words], { env, stdio: 'ignore' })
   await replaced()

@@ -4,8 +4,8 @@ import { rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import type { ProcessIo } from '../io.ts'
-import { main } from './whole-main.ts'
+import type { ProcessIo, WholeMain } from '../io.ts'
+import { main as ownMain } from './without-containers.ts'
 
 /** It exists only once `exec` has claimed a name there. */
 const home = join(tmpdir(), `actorlog-in-process-${process.pid}`)
@@ -29,6 +29,7 @@ export function runCommand(...words: readonly string[]): Promise<Said> {
 export async function runAttended(
   by: Pick<ProcessIo, 'stdin' | 'interrupted'> & Partial<Pick<ProcessIo, 'env'>>,
   words: readonly string[],
+  main: WholeMain = ownMain,
 ): Promise<Said> {
   const stdout = new Caught()
   const stderr = new Caught()

@@ -1,12 +1,10 @@
-// Test support: runs the real program with its own home folder.
+// Test support: runs a program of commands with its own home folder.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/start'
-
-const program = ownProgram()
+import { PROGRAM } from './program.ts'
 
 /** Tap's options for a test of signals, which Windows does not have. */
 export const WITH_SIGNALS: { readonly skip: string | false } = {
@@ -37,10 +35,12 @@ export class CommandHome {
   readonly folder: string = mkdtempSync(join(tmpdir(), 'actorlog-'))
   readonly #children: ChildProcess[] = []
   readonly #env: NodeJS.ProcessEnv
+  readonly #program: string
 
   /** `env` adds variables to the test's environment. */
-  constructor(env: NodeJS.ProcessEnv = {}) {
+  constructor(env: NodeJS.ProcessEnv = {}, program: string = PROGRAM) {
     this.#env = env
+    this.#program = program
   }
 
   run(...words: readonly string[]): Promise<Finished> {
@@ -55,7 +55,7 @@ export class CommandHome {
     // The test runner's options and colors must not affect the program.
     const { NODE_OPTIONS: _, FORCE_COLOR: __, ...rest } = process.env
     const env = { ...rest, ...this.#env, ACTORLOG_HOME: this.folder }
-    const child = spawn(process.execPath, [program, ...words], { env, cwd })
+    const child = spawn(process.execPath, [this.#program, ...words], { env, cwd })
     this.#children.push(child)
     let stdout = ''
     let stderr = ''

@@ -1,7 +1,8 @@
 // Runs a command in this process with a reader whose pace the test decides.
 
 import { PassThrough } from 'node:stream'
-import { main } from './whole-main.ts'
+import type { WholeMain } from '../io.ts'
+import { main as ownMain } from './without-containers.ts'
 
 type Done = (error?: Error) => void
 
@@ -17,7 +18,12 @@ export interface HeldCommand {
 }
 
 /** The reader takes the first `freeWrites` at once, and each later one when the test calls `held`. */
-export function startHeld(home: string, words: readonly string[], freeWrites: number): HeldCommand {
+export function startHeld(
+  home: string,
+  words: readonly string[],
+  freeWrites: number,
+  main: WholeMain = ownMain,
+): HeldCommand {
   const writes: string[] = []
   const held: Done[] = []
   const write = (chunk: string | Uint8Array, done: Done = () => {}): boolean => {

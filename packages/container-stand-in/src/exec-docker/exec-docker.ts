@@ -33,7 +33,7 @@ export async function executeWithDocker(
   }
   const { say, warn } = output
   using engine = await reachEngine(io)
-  const ownImage = `actorlog-stand-in:${buildId()}`
+  const ownImage = `actorlog-stand-in:${buildId(io.program)}`
   const build = (): Promise<void> =>
     buildOwnImage(io, engine, { tag: ownImage, variant: 'stand-in' }, output)
   if (!(await engine.hasImage(ownImage))) await build()

@@ -1,27 +1,24 @@
 // This installation of actorlog as an npm package for its image.
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
-import { ownProgram } from '@actorlog/cluster-api/start'
 import { version } from '@actorlog/user-io/version'
 import type { FileContents } from '../index.ts'
 import { installedDependencies, manifestIn, neededBy } from './installed-dependencies.ts'
 
-const programFolder = dirname(ownProgram())
-/** In a checkout, the program may run from the source, and an image still needs the bundle. */
-const bundle = join(
-  programFolder,
-  existsSync(join(programFolder, 'build.json')) ? '' : '../dist/bundle',
-)
 /** V8's cached code and the stamp of a checkout belong to this machine. */
 const LOCAL = ['kept', 'built-from.json', 'types']
 
 /** It differs for each build of the code. */
-export function buildId(): string {
-  return `${version}-${JSON.parse(readFileSync(join(bundle, 'build.json'), 'utf8')).hash}`
+export function buildId(program: string): string {
+  return `${version}-${JSON.parse(readFileSync(join(bundleOf(program), 'build.json'), 'utf8')).hash}`
 }
 
 /** `processor` is that of the image, by Node's name. Without `isWhole`, npm gets the dependencies from its registry. */
-export function packageFiles(processor: string): { files: FileContents; isWhole: boolean } {
+export function packageFiles(
+  program: string,
+  processor: string,
+): { files: FileContents; isWhole: boolean } {
+  const bundle = bundleOf(program)
   const root = packageRoot(dirname(bundle))
   const own = manifestIn(root)
   const { license, engines, dependencies, optionalDependencies } = own
@@ -52,6 +49,12 @@ export function packageFiles(processor: string): { files: FileContents; isWhole:
   return { files, isWhole: installed !== undefined }
 }
 
+/** In a checkout, the program may run from the source, and an image still needs the bundle. */
+function bundleOf(program: string): string {
+  const folder = dirname(program)
+  return existsSync(join(folder, 'build.json')) ? folder : join(folder, '../dist/bundle')
+}
+
 function filesAt(
   path: string,
   name: string,
@@ -68,6 +71,6 @@ function filesAt(
 function packageRoot(folder: string): string {
   const { name, dependencies = {} } = manifestIn(folder)
   if (name === 'actorlog' && !('@actorlog/broker' in dependencies)) return folder
-  if (dirname(folder) === folder) throw new Error(`no package.json of actorlog is above ${bundle}`)
+  if (dirname(folder) === folder) throw new Error(`no package.json of actorlog is above its bundle`)
   return packageRoot(dirname(folder))
 }

@@ -39,7 +39,7 @@ export async function generateImage(io: Io, tag: string): Promise<void> {
 }
 
 export async function buildOwnImage(
-  { interrupted, env }: Io,
+  { program, interrupted, env }: Io,
   engine: EngineClient,
   image: { readonly tag: string; readonly variant: ImageVariant },
   { say, warn }: Record<'say' | 'warn', (text: string) => void>,
@@ -53,7 +53,7 @@ export async function buildOwnImage(
   let needs = `the engine needs the image ${BASE_IMAGE}`
   try {
     const processor = await imageProcessor(engine)
-    const { files, isWhole } = packageFiles(processor)
+    const { files, isWhole } = packageFiles(program, processor)
     if (!isWhole)
       needs += `, and must reach npm's registry, since this installation lacks packages for linux-${processor}`
     await buildImage(engine, { ...image, files }, new ClientConfig(env, warn), progress)

@@ -4,7 +4,10 @@ import type { Io, Out } from '@actorlog/cli/io'
 import type { ScriptCall } from '../index.ts'
 import { runScript } from '../kafka-scripts/run-script.ts'
 
-export function runInContainer({ containerStandIn }: Io, call: ScriptCall): Promise<number> {
+export function runInContainer(
+  { program, containerStandIn }: Io,
+  call: ScriptCall,
+): Promise<number> {
   const { name, args, env, stdin, signal, stdout, stderr } = call
   return runScript(
     name,
@@ -15,6 +18,7 @@ export function runInContainer({ containerStandIn }: Io, call: ScriptCall): Prom
       stdout: outOf(stdout),
       stderr: outOf(stderr),
       interrupted: signal,
+      program,
       containerStandIn,
     },
     call,

@@ -15,8 +15,9 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { dirname, join } from 'node:path'
 import { gzipSync } from 'node:zlib'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome, WITH_SIGNALS } from '@actorlog/cli/testing'
+import { WITH_SIGNALS } from '@actorlog/cli/testing'
 import t, { containing } from 'tap'
+import { CommandHome } from '../testing/commands.ts'
 import { Docker, tarOf } from './fixtures/docker.ts'
 
 const home = new CommandHome()

@@ -2,8 +2,8 @@
 import { mkdtempSync } from 'node:fs'
 import { join } from 'node:path'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome } from '@actorlog/cli/testing'
 import t from 'tap'
+import { CommandHome } from '../testing/commands.ts'
 import { Docker } from './fixtures/docker.ts'
 
 const home = new CommandHome()

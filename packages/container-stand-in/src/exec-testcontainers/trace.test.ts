@@ -1,7 +1,8 @@
 // The trace of `exec --testcontainers`.
 
-import { CommandHome, traceIn } from '@actorlog/cli/testing'
+import { traceIn } from '@actorlog/cli/testing'
 import t from 'tap'
+import { CommandHome } from '../testing/commands.ts'
 import { Docker } from './fixtures/docker.ts'
 
 const FAILS_AT_END =

@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PassThrough } from 'node:stream'
-import { runAttended } from '@actorlog/cli/testing'
 import t from 'tap'
+import { runAttended } from '../testing/commands.ts'
 
 for (const [line, failure] of [
   ['kafka-topics --list --zookeeper zk:2181', /support --zookeeper/],

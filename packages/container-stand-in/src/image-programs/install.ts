@@ -25,7 +25,8 @@ export async function installImage(io: Io): Promise<void> {
     mkdirSync(folder, { recursive: true })
     chmodSync(folder, 0o777)
   }
-  for (const folder of SCRIPT_FOLDERS) writeScripts(folder, (message) => warnAlways(io, message))
+  for (const folder of SCRIPT_FOLDERS)
+    writeScripts(io.program, folder, (message) => warnAlways(io, message))
   for (const [path, text] of imageScripts(Object.keys(commandTable)))
     write(path, text, OPEN_FOLDERS.includes(dirname(path)) ? 0o777 : 0o755)
   // The modules of Testcontainers write this file into the working directory.

@@ -2,10 +2,10 @@
 
 import { Readable } from 'node:stream'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome, runAttended, startHeld } from '@actorlog/cli/testing'
 import { Client } from '@actorlog/client'
 import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
+import { CommandHome, runAttended, startHeld } from '../testing/commands.ts'
 
 const RECORDS = 2_000
 const BATCH = 64

@@ -6,9 +6,9 @@ import { join } from 'node:path'
 import { Readable } from 'node:stream'
 import { fileURLToPath } from 'node:url'
 import { eventually } from '@actorlog/assert/eventually'
-import { CommandHome, runAttended, runCommand } from '@actorlog/cli/testing'
 import { Cluster } from '@actorlog/cluster-api'
 import t, { containing } from 'tap'
+import { CommandHome, runAttended, runCommand } from '../testing/commands.ts'
 import { temporaryScripts } from './script-files.ts'
 
 const WITH_SH = { skip: process.platform === 'win32' && 'Windows has no sh' }
@@ -105,7 +105,7 @@ t.test('without a temporary folder, the path stays as it is', WITH_SH, async (t)
   const before = process.env['TMPDIR']
   process.env['TMPDIR'] = join(t.testdir(), 'missing')
   const warnings: string[] = []
-  using scripts = temporaryScripts({ PATH: '/bin' }, (text) => warnings.push(text))
+  using scripts = temporaryScripts('actorlog', { PATH: '/bin' }, (text) => warnings.push(text))
   if (before === undefined) delete process.env['TMPDIR']
   else process.env['TMPDIR'] = before
   t.same(scripts.env, {})
@@ -189,7 +189,7 @@ t.test("the console tools read their flags as Kafka's do", async (t) => {
   await member
 
   // --property prints a notice, which nobody reads here.
-  const program = fileURLToPath(new URL('../../../actorlog/src/cli.ts', import.meta.url))
+  const program = fileURLToPath(new URL('../testing/program-main.ts', import.meta.url))
   const unread = spawn(process.execPath, [program, ...produce, '--property=parse.key=false'])
   unread.stdout.destroy()
   unread.stdin.end('two\n')

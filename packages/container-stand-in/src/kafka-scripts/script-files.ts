@@ -4,18 +4,16 @@ import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join, resolve } from 'node:path'
 import type { Io } from '@actorlog/cli/io'
-import { ownProgram } from '@actorlog/cluster-api/start'
 import type { Warn } from '@actorlog/user-io'
 import { scriptTable } from './script-table.ts'
 
-const program = ownProgram()
-
 /** Keeps the files that exist, as they may be Kafka's own. */
-export function writeScripts(folder: string, warn: Warn): void {
+export function writeScripts(program: string, folder: string, warn: Warn): void {
   mkdirSync(folder, { recursive: true })
   for (const name of scriptTable.keys()) {
-    const files = [name, `${name}.sh`].map((file) => ({ file, text: shellScript(file) }))
-    if (process.platform === 'win32') files.push({ file: `${name}.cmd`, text: batchFile(name) })
+    const files = [name, `${name}.sh`].map((file) => ({ file, text: shellScript(program, file) }))
+    if (process.platform === 'win32')
+      files.push({ file: `${name}.cmd`, text: batchFile(program, name) })
     for (const { file, text } of files) {
       try {
         writeFileSync(join(folder, file), text, { flag: 'wx', mode: 0o755 })
@@ -28,7 +26,11 @@ export function writeScripts(folder: string, warn: Warn): void {
 }
 
 /** The scripts in a folder of their own, and the path that ends with it. Without them most commands still work. */
-export function temporaryScripts(env: Io['env'], warn: Warn): Disposable & { env: Io['env'] } {
+export function temporaryScripts(
+  program: string,
+  env: Io['env'],
+  warn: Warn,
+): Disposable & { env: Io['env'] } {
   let folder: string | undefined
   const remove = (): void => {
     process.off('exit', remove)
@@ -37,7 +39,7 @@ export function temporaryScripts(env: Io['env'], warn: Warn): Disposable & { env
   process.on('exit', remove)
   try {
     folder = mkdtempSync(resolve(tmpdir(), 'actorlog-scripts-'))
-    writeScripts(folder, warn)
+    writeScripts(program, folder, warn)
   } catch (error) {
     warn(`Kafka's scripts are not on the path: ${error instanceof Error ? error.message : error}`)
     return { env: {}, [Symbol.dispose]: remove }
@@ -50,7 +52,7 @@ export function temporaryScripts(env: Io['env'], warn: Warn): Disposable & { env
 }
 
 /** Being last on the path is not enough: a CI script may append Kafka's own folder later. */
-function shellScript(file: string): string {
+function shellScript(program: string, file: string): string {
   const quoted = (word: string): string => `'${word.replaceAll("'", "'\\''")}'`
   return `#!/bin/sh
 # actorlog's ${file}. One that comes later on the path runs instead.
@@ -70,7 +72,7 @@ exec ${quoted(process.execPath)} ${quoted(program)} ${file} "$@"
 `
 }
 
-function batchFile(name: string): string {
+function batchFile(program: string, name: string): string {
   const quoted = (word: string): string => `"${word.replaceAll('%', '%%')}"`
   return `@${quoted(process.execPath)} ${quoted(program)} ${name} %*\r\n`
 }

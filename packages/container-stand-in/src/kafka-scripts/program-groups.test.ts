@@ -3,7 +3,7 @@
 import { Cluster } from '@actorlog/cluster-api'
 import { entity, processor, StatefulSystem, workflow } from '@actorlog/stateful-system'
 import t from 'tap'
-import { runCommand } from './testing/command-in-process.ts'
+import { runCommand } from '../testing/commands.ts'
 
 t.setTimeout(120_000)
 

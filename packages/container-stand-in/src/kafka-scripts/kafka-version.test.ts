@@ -3,7 +3,7 @@
 import { join } from 'node:path'
 import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
-import { runCommand } from './testing/command-in-process.ts'
+import { runCommand } from '../testing/commands.ts'
 
 t.setTimeout(180_000)
 
