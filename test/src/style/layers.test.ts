@@ -1,4 +1,4 @@
-// The dependency law: an import points to a package of a lower rank, or stays inside its own.
+// The dependency law: an import points to an entry of a package of a lower rank, or stays inside its own package.
 import { basename, dirname, join } from 'node:path/posix'
 import t from 'tap'
 import {
@@ -6,6 +6,7 @@ import {
   codeOf,
   importsOf,
   type Source,
+  sources,
   type Workspace,
   workspaces,
 } from './repository.ts'
@@ -37,6 +38,7 @@ const levelOf = (folder: string) => LEVELS.findIndex((level) => level.includes(b
 const RANKS: Readonly<Record<string, number>> = Object.fromEntries(
   all.map(({ name, folder }) => [name, levelOf(folder)]),
 )
+const ENTRIES = new Set(all.flatMap(entriesOf))
 
 const WORLD_ONLY = {
   to: /^@actorlog\/(broker|actors|schema-registry|stateful-engine)(\/|$)/,
@@ -96,16 +98,39 @@ t.test('every package has a rank', async (t) => {
 
 for (const workspace of all) {
   t.test(`${workspace.folder} imports only what lies below it`, async (t) => {
-    const faults = codeOf(workspace).flatMap((source) =>
-      importsOf(source).flatMap(({ from, line }) => {
-        const fault = faultOf(workspace, source, from)
-        return fault === undefined ? [] : [`${source.path}:${line} imports ${from}: ${fault}`]
-      }),
-    )
+    const faults = [
+      ...wildcardsOf(workspace),
+      ...codeOf(workspace).flatMap((source) => faultsIn(workspace, source)),
+    ]
     for (const fault of faults) t.fail(fault, briefly())
     if (faults.length === 0) t.pass('so it is')
   })
 }
+
+t.test('each entry of a private package is imported by another package', async (t) => {
+  const code = [...all.flatMap(codeOf), ...sources('test/compatibility', '.mjs')]
+  const imported = new Set(code.flatMap(importsOf).map(({ from }) => from))
+  const entries = all.filter(({ manifest }) => manifest.private === true).flatMap(entriesOf)
+  t.same(
+    entries.filter((entry) => !imported.has(entry)),
+    [],
+  )
+})
+
+t.test('the law refuses each way to an inner file', async (t) => {
+  const cli = all.find(({ name }) => name === '@actorlog/cli') as Workspace
+  const faults = (text: string, path = 'packages/cli/src/new.ts'): string[] =>
+    faultsIn(cli, { path, text, lines: [text] })
+  t.same(faults("import { plural } from '@actorlog/user-io/text'"), [])
+  const inner = "import { plural } from '@actorlog/user-io/text/plural'"
+  t.match(faults(inner), [/no entry of @actorlog\/user-io/])
+  t.match(faults(inner, 'packages/cli/src/new.test.ts'), [/no entry/])
+  t.match(faults(inner.replace('import', 'export')), [/no entry/])
+  t.match(faults("import '../../user-io/src/warn.ts'"), [/stays inside its package/])
+  t.match(faults("new URL('../../actorlog/src/cli.ts', import.meta.url)"), [/pass the path in/])
+  const manifest = { ...cli.manifest, exports: { '.': './src/main.ts', './*': './src/*.ts' } }
+  t.match(wildcardsOf({ ...cli, manifest }), [/exports \.\/\*/])
+})
 
 t.test('no package that users get knows our own checks', async (t) => {
   const users = all.filter(
@@ -248,6 +273,33 @@ t.test('a folder of inference is imported only through its index', async (t) => 
   t.same(wrong, [])
 })
 
+function entriesOf({ name, manifest }: Workspace): string[] {
+  return Object.keys(manifest.exports ?? {}).map((subpath) => name + subpath.slice(1))
+}
+
+function wildcardsOf(workspace: Workspace): string[] {
+  return Object.keys(workspace.manifest.exports ?? {})
+    .filter((subpath) => subpath.includes('*'))
+    .map((subpath) => `${workspace.folder} exports ${subpath}: name an entry for each job`)
+}
+
+function faultsIn(workspace: Workspace, source: Source): string[] {
+  const ofImports = importsOf(source).flatMap(({ from, line }) => {
+    const fault = faultOf(workspace, source, from)
+    return fault === undefined ? [] : [`${source.path}:${line} imports ${from}: ${fault}`]
+  })
+  return [...ofImports, ...faultsOfUrls(workspace, source)]
+}
+
+/** A test may name the product's files, as the users' programs that it writes import them. So may the planted bugs. */
+function faultsOfUrls({ folder }: Workspace, source: Source): string[] {
+  if (isTest(source) || /^(test|bench|packages\/self-checks)$/.test(folder)) return []
+  return [...source.text.matchAll(/new URL\(\s*'([^']+)',\s*import\.meta\.url/g)]
+    .map(([, path = '']) => join(dirname(source.path), path))
+    .filter((target) => !target.startsWith(`${folder}/`))
+    .map((target) => `${source.path} names ${target}: let the package above pass the path in`)
+}
+
 function faultOf(workspace: Workspace, source: Source, from: string): string | undefined {
   if (from.startsWith('.')) return faultOfPath(workspace, source, from)
   if (from.startsWith('node:')) return faultOfNode(workspace, source)
@@ -255,6 +307,7 @@ function faultOf(workspace: Workspace, source: Source, from: string): string | u
   const rank = RANKS[name]
   if (rank === undefined) return faultOfLibrary(workspace, source, name)
   if (name === workspace.name) return 'import your own files by their path: ./name.ts'
+  if (!ENTRIES.has(from)) return `that is no entry of ${name}: export the name from one of them`
   const own = RANKS[workspace.name] ?? 0
   if (own === levelOf('test')) return undefined
   if (isTest(source)) return rank > own ? 'a test here knows what the code here knows' : undefined
