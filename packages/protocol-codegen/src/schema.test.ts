@@ -3,17 +3,12 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { join, normalize } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import t from 'tap'
-import {
-  checkEvolution,
-  checkMessage,
-  formatVersions,
-  generate,
-  type Message,
-  parseVersions,
-  resolve,
-  type SchemaFile,
-} from './index.ts'
+import { checkEvolution, checkMessage } from './check.ts'
+import type { Message, SchemaFile } from './language.ts'
 import { kebab } from './layout.ts'
+import { resolve } from './resolve.ts'
+import { generate } from './sources.ts'
+import { formatVersions, parseVersions } from './versions.ts'
 
 const protocol = fileURLToPath(new URL('../../protocol', import.meta.url))
 

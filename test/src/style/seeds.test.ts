@@ -16,9 +16,9 @@ const UNSEEDED = [
 /** They test what the product does with a program that draws. */
 const ABOUT_CHANCE = [
   'packages/actorlog/src/copied-sources.slow.test.ts',
-  'packages/io-node/src/sources/sources.slow.test.ts',
   'packages/cluster-api/src/stateful/time-and-chance.test.ts',
   'packages/cluster-api/src/stateful/workflows/workflow-mistakes.test.ts',
+  'packages/io-node/src/sources/sources.slow.test.ts',
   'packages/simulator/src/hosted/fixtures/curious.ts',
   'packages/simulator/src/hosted/fixtures/orders-app.ts',
   'packages/workflows/src/function/globals.test.ts',
