@@ -25,7 +25,7 @@
     <dependency>
       <groupId>actorlog</groupId>
       <artifactId>actorlog</artifactId>
-      <version>0.10.0</version>
+      <version>0.11.0</version>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -15,7 +15,7 @@ import { ApiVersions } from './versions.ts'
 /** What ApiVersions says about this client, from version 3 on. */
 export const clientSoftware = {
   clientSoftwareName: 'actorlog',
-  clientSoftwareVersion: '0.10.0',
+  clientSoftwareVersion: '0.11.0',
 } as const
 const unsupportedVersion = errorCodes.UNSUPPORTED_VERSION
 
