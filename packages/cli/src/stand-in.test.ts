@@ -106,20 +106,6 @@ t.test("exec shows the brokers' warnings", async (t) => {
   t.match(await exec.lineWith('supported'), /version 0 is not supported/)
 })
 
-t.test("a fixture's variables give Kafka's scripts the release of its version", async (t) => {
-  await using exec = await fixtureInProcess('--kafka-version', '4.4')
-  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()]
-  const interrupted = new AbortController().signal
-  await main(['kafka-topics', '--version'], {
-    stdin,
-    stdout,
-    stderr,
-    env: exec.variables,
-    interrupted,
-  })
-  t.match(String(stdout.read()), /^4\.4\.0 /)
-})
-
 t.test("exec -v shows the cluster's events", async (t) => {
   await using exec = await fixtureInProcess('-v')
   await fetch(`${exec.variables.ACTORLOG_URL}/v1/chaos`, {

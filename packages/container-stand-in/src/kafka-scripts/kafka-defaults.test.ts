@@ -1,8 +1,12 @@
 // Where a script follows Kafka, and our own command does otherwise or does not exist.
+import { once } from 'node:events'
 import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { PassThrough } from 'node:stream'
 import { Cluster } from '@actorlog/cluster-api'
 import t from 'tap'
-import { runCommand } from '../testing/commands.ts'
+import { runAttended, runCommand } from '../testing/commands.ts'
+import { main } from '../testing/with-containers.ts'
 
 t.test('a broker passes UnregisterController on to the active controller', async (t) => {
   await using cluster = await Cluster.start({ brokers: 2, port: 'auto', kafkaVersion: '4.4' })
@@ -37,4 +41,16 @@ t.test('a misspelled client property only gets a warning', async (t) => {
     code: 0,
     stderr: /has no effect/,
   })
+})
+
+t.test("a fixture's variables give Kafka's scripts the release of its version", async (t) => {
+  const [stdin, stdout, stderr] = [new PassThrough(), new PassThrough(), new PassThrough()]
+  const interrupted = new AbortController().signal
+  const io = { stdin, stdout, stderr, interrupted, env: { ACTORLOG_HOME: t.testdir() } }
+  const ended = main(['exec', '--fixture', '-n', '1', '--kafka-version', '4.4'], io)
+  const [line] = await once(createInterface(stdout), 'line')
+  const by = { stdin: new PassThrough(), interrupted, env: JSON.parse(line) }
+  t.match((await runAttended(by, ['kafka-topics', '--version'])).stdout, /^4\.4\.0 /)
+  stdin.end()
+  t.equal(await ended, 0)
 })
