@@ -13,6 +13,14 @@ export const LOADER = 'bundle-main.js'
 const ON_DEMAND_SOURCE = 'on-demand.ts'
 /** How the name of such a module's chunk ends. */
 export const ON_DEMAND = 'on-demand.js'
+/** In `code/`: the list of the loads on demand, where `MAY_BE_RESET`. */
+export const LATE_LOADS = 'late-loads.js'
+/**
+ * Whether a test runner such as Jest has loaded this file. After a reset of its modules, a `require` would load a second
+ * copy of each chunk, whose code knows neither the refs nor the errors of the first.
+ */
+export const MAY_BE_RESET =
+  "!process.versions.bun && !process.versions.deno && !(module instanceof process.getBuiltinModule('node:module'))"
 
 /** As Node does when it runs the source: an import goes only if it says `import type`. */
 export const STRIP_TYPES = { typescript: { onlyRemoveTypeImports: true } }
@@ -96,7 +104,7 @@ export function bundlePlugin(programs, dependencies) {
     generateBundle(_, files) {
       const escaped = (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
       for (const file of Object.values(files)) {
-        file.code = withPlainExports(file.code)
+        file.code = withListedLoads(withPlainExports(file.code))
           .replace(/^#!.*/, '')
           .replace(/[^\0-\x7f]/g, escaped)
       }
@@ -154,18 +162,26 @@ function editsOf(node, id, urlOf) {
 /** Replaces a statement that names an on-demand module by code that requires its chunk at the first use. */
 function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
   if (source?.value.endsWith(`/${ON_DEMAND_SOURCE}`) !== true) return []
-  const loaded = `require('./${chunkOf(resolve(dirname(id), source.value))}')`
+  const load = `??= require('./${chunkOf(resolve(dirname(id), source.value))}')`
   if (type === 'ExportNamedDeclaration') {
     const forward = ({ local, exported }) =>
-      `export function ${exported.name}(...args) { return ${loaded}.${local.name}(...args) }`
-    return [{ start, end, to: specifiers.map(forward).join('\n') }]
+      `export function ${exported.name}(...args) { return (loadedAt${start} ${load}).${local.name}(...args) }`
+    return [{ start, end, to: [`let loadedAt${start}`, ...specifiers.map(forward)].join('\n') }]
   }
   const [namespace] = specifiers
   if (namespace?.type !== 'ImportNamespaceSpecifier')
     throw new Error(`${id}: write "import * as" for ${source.value}`)
   const { name } = namespace.local
-  const to = `let ${name}Loaded; const ${name} = new Proxy({}, { get: (_, key) => (${name}Loaded ??= ${loaded})[key] });`
+  const to = `let ${name}Loaded; const ${name} = new Proxy({}, { get: (_, key) => (${name}Loaded ${load})[key] });`
   return [{ start, end, to }]
+}
+
+/** Where a test can reset its modules, a chunk lists what it would load on demand, so that its export loads it at once. */
+function withListedLoads(code) {
+  const loads = new Set(code.match(/[\w$]+ \?\?= require\("\.\/[\w-]+-on-demand\.js"\)/g))
+  if (loads.size === 0) return code
+  const functions = [...loads].map((load) => `() => ${load}`).join(', ')
+  return `${code}\nif (${MAY_BE_RESET}) require('./${LATE_LOADS}').push(${functions});\n`
 }
 
 function isOwnUrl(node) {

@@ -14,7 +14,15 @@ import { join, relative } from 'node:path'
 import { stderr } from 'node:process'
 import { isDeepStrictEqual } from 'node:util'
 import { readJson } from './build-steps.mjs'
-import { bundlePlugin, LOADER, ON_DEMAND, programName, STRIP_TYPES } from './bundle-plugin.mjs'
+import {
+  bundlePlugin,
+  LATE_LOADS,
+  LOADER,
+  MAY_BE_RESET,
+  ON_DEMAND,
+  programName,
+  STRIP_TYPES,
+} from './bundle-plugin.mjs'
 import { writeNativePackages } from './native-packages.mjs'
 import { LIBRARY_CHECK, PROGRAM_CHECK } from './node-floor.mjs'
 import {
@@ -37,6 +45,9 @@ const BUNDLE_CHECK =
  */
 const IS_NODE_MODULE =
   "!process.versions.deno && module instanceof process.getBuiltinModule('node:module')"
+
+/** The list grows while it is read, as each chunk adds its own loads. */
+const LOAD_THE_REST = `if (${MAY_BE_RESET}) for (const load of require('./code/${LATE_LOADS}')) load()`
 
 /**
  * Chunks for the modules that each worker thread loads. rolldown would make a chunk for each set of programs that share a
@@ -73,7 +84,7 @@ const THREAD_CHUNKS = Object.entries({
     'runtime/src/actors/transport/(?!thread-gate|on-demand)[\\w-]+',
     'runtime/src/threads/(node-actor-doors|poll-loop|wakefulness)',
     'runtime/src/actors/life/(cell|handler-context|handling|host|instance|kept|last-messages|lifecycle)',
-    'runtime/src/actors/life/(starting|stopping|supervision|user-code)',
+    'runtime/src/actors/life/(message-timer|starting|stopping|supervision|user-code)',
     'runtime/src/actors/(api/actor-thread|definitions/(keys|plain-module))',
     'runtime/src/actors/scheduling/(run-queue|timers)',
     'runtime/src/actors/delivery/(channels|dropped-messages|handler-call|mailbox|open-asks|outbox|watches)',
@@ -159,6 +170,7 @@ export async function writeBundle(folder, programs) {
   })
   const write = (name, ...lines) => writeFileSync(join(target, name), `${lines.join('\n')}\n`)
   write('package.json', '{ "type": "commonjs" }')
+  write(`code/${LATE_LOADS}`, 'module.exports = []')
   const chunks = [...output, ...(await writeNativePackages(build, target, output))]
   write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
   const hash = chunks.reduce((sum, { code }) => sum.update(code), createHash('sha256'))
@@ -171,7 +183,7 @@ export async function writeBundle(folder, programs) {
     if (exported.has(name) && fileName === `${name}.js`) {
       const cached = `require('./${LOADER}').loadExport('${name}')`
       const value = `${IS_NODE_MODULE} ? ${cached} : require('./code/${fileName}')`
-      write(fileName, LIBRARY_CHECK, BUNDLE_CHECK, `module.exports = ${value}`)
+      write(fileName, LIBRARY_CHECK, BUNDLE_CHECK, `module.exports = ${value}`, LOAD_THE_REST)
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }

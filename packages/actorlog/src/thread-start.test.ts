@@ -11,9 +11,9 @@ const bundled: typeof modules = await import(
 )
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
-const BYTES_MAX = 427_000
+const BYTES_MAX = 431_000
 const OWN_THREAD_BYTES_MAX = 17_000
-const IMPORT_BYTES_MAX = 652_000
+const IMPORT_BYTES_MAX = 655_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
@@ -39,6 +39,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
   t.ok(bytes <= BYTES_MAX, `${bytes} bytes`)
   const code = files.map((it) => readFileSync(it, 'latin1')).join('')
   t.match(code, /RunQueue = class|class RunQueue/)
+  t.match(code, /MessageTimer = class/, 'a retry needs no file')
   t.notMatch(
     code,
     /(ThreadInspector|FaultyLink|PoolChannel|MailboxChannel) = class|class (ThreadInspector|FaultyLink|PoolChannel|MailboxChannel)/,
@@ -47,7 +48,7 @@ t.test('a thread loads only what its first job needs', async (t) => {
     code,
     /(KeyedActors|KeyedRefs|Subscriber|Publishers|RemoteChild|RemoteParents|ThreadGate) = class/,
   )
-  t.notMatch(code, /(ChildTurns|FirstTurns|TreeTurns|MessageTimer|SecondContext) = class/)
+  t.notMatch(code, /(ChildTurns|FirstTurns|TreeTurns|SecondContext) = class/)
   t.notMatch(code, /function (actor|settingsOf|spawnChild|handlersOn|interceptorAmong)\(/)
   t.same(
     builtins.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it)),

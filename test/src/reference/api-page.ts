@@ -87,7 +87,9 @@ function withInnerBases(all: readonly Declared[]): Declared[] {
     return {
       ...it,
       bases: it.bases.flatMap((text) => own.find((part) => names(text, part))?.bases ?? text),
-      members: it.isValue ? [...it.members, ...inherited] : [...inherited, ...it.members],
+      members: /System$/.test(it.name)
+        ? [...it.members, ...inherited]
+        : [...inherited, ...it.members],
     }
   }
   return all.filter((it) => !parts.includes(it)).map(whole)

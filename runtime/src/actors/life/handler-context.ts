@@ -24,6 +24,7 @@ import { MAIN } from '../thread/endpoint.ts'
 import { isThenable } from '../thread/handler-deadline.ts'
 import { type Packed, packReusable, unpack } from '../values/packed.ts'
 import type { Instance } from './instance.ts'
+import { MessageTimer } from './message-timer.ts'
 import * as onDemand from './on-demand.ts'
 import { stopAfterMailbox } from './stopping.ts'
 
@@ -224,7 +225,7 @@ export class HandlerContext implements Record<keyof ActorContext, unknown> {
     if (this.#instance.cell.commits !== undefined)
       checkStoredValues(given, `The timer '${message}'`)
     const args = unpack(packReusable(given, refs, 'arguments of a timer'), refs)
-    const timer = new onDemand.MessageTimer(this.#instance, {
+    const timer = new MessageTimer(this.#instance, {
       message,
       handler,
       args,

@@ -137,7 +137,7 @@ const hosting: typeof onDemand = isActorThread()
     }
 if (!isActorThread()) {
   Reflect.get(channels, 'MailboxChannel')
-  Reflect.get(attachments, 'Commits')
+  Reflect.get(attachments, 'ActorWatches')
 }
 
 const DEFAULT_WORKERS_MAX = 8

@@ -1,0 +1,80 @@
+// The code that actorlog loads on first use belongs to the copy that the test has imported, also after a reset.
+const { Cluster } = require('actorlog')
+const { ActorError, RefusalError, System, actor, broadcast } = require('actorlog/actors')
+
+beforeEach(() => jest.resetModules())
+
+async function withActor(definition, options, use) {
+  const system = await System.start({ workers: 0, ...options })
+  try {
+    await use(await system.spawn(definition, 'a'), system)
+  } finally {
+    await system.close()
+  }
+}
+
+test('a child gets a ref, and a taken name is an ActorError', async () => {
+  const child = actor('child', {
+    state: (input) => input,
+    on: { askParent: ({ parent }) => typeof parent.ask.spawn },
+  })
+  const parent = actor('parent', {
+    on: {
+      spawn() {
+        return this.spawn(child, 'c', { input: { parent: this.self } }).ask.askParent()
+      },
+      isTaken() {
+        try {
+          this.spawn(child, 'c')
+        } catch (error) {
+          return error instanceof ActorError
+        }
+      },
+    },
+  })
+  await withActor(parent, {}, async (ref) => {
+    expect([await ref.ask.spawn(), await ref.ask.isTaken()]).toEqual(['function', true])
+  })
+})
+
+test('a broadcast carries a ref', async () => {
+  const news = broadcast('news', ['hear'])
+  const heard = Promise.withResolvers()
+  const listener = actor('listener', {
+    start() {
+      this.subscribe(news)
+    },
+    on: { hear: (_, ref) => heard.resolve(typeof ref.ask?.hear) },
+  })
+  await withActor(listener, {}, async (ref, system) => {
+    await system.publish(news).hear(ref)
+    expect(await heard.promise).toBe('function')
+  })
+})
+
+test("a refusal takes a durable actor's event back", async () => {
+  const ledger = actor('ledger', {
+    journal: 'ledger',
+    state: () => ({ balance: 0 }),
+    apply(state, amount) {
+      state.balance += amount
+    },
+    on: {
+      add(state, amount) {
+        this.persist(amount)
+        if (state.balance < 0) throw new RefusalError('no funds')
+        return state.balance
+      },
+    },
+  })
+  const cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  try {
+    await withActor(ledger, { cluster }, async (ref) => {
+      await ref.ask.add(3)
+      await expect(ref.ask.add(-10)).rejects.toThrow('no funds')
+      expect(await ref.ask.add(0)).toBe(3)
+    })
+  } finally {
+    await cluster.close()
+  }
+}, 60_000)
