@@ -1,8 +1,8 @@
 // Commands and routes that read their change back show the new state, while brokers are kept from learning of it.
 import { join } from 'node:path'
+import { eventually } from '@actorlog/assert/eventually'
 import { awaitMetadata } from '@actorlog/broker'
 import { Cluster } from '@actorlog/cluster-api'
-import { until } from '@actorlog/cluster-api/testing'
 import t from 'tap'
 import { runCommand } from './testing/command-in-process.ts'
 
@@ -46,7 +46,7 @@ async function whileBehind<T>(api: string, change: () => Promise<T>, brokers = [
   const result = change().finally(() => {
     hasEnded = true
   })
-  await until(() => hasEnded || reads.fired >= 12)
+  await eventually(() => hasEnded || reads.fired >= 12)
   return { result, hasWaited: !hasEnded }
 }
 

@@ -16,7 +16,7 @@ import {
   timeoutSignal,
   timersOf,
   virtualDate,
-} from '@actorlog/simulator/world'
+} from '@actorlog/simulator/parts'
 
 /** Node's names of what reaches other programs. */
 const FOREIGN = /TCP|UDP|Connect|GetAddrInfo|ProcessWrap/

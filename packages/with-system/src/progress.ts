@@ -1,6 +1,6 @@
 // What entities and processors have yet to do, by what they have committed.
 import { ActorlogError, type Client } from '@actorlog/client'
-import { type CommittedLog, isVisible } from '@actorlog/simulator/world'
+import { type CommittedLog, isVisible } from '@actorlog/simulator/parts'
 import { isEndedEntry, PROGRESS } from '@actorlog/stateful-system'
 import type { Runnable } from './system-test.ts'
 

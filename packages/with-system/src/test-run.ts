@@ -15,7 +15,7 @@ import {
   SimProcess,
   SimWorld,
   unexpectedError,
-} from '@actorlog/simulator/world'
+} from '@actorlog/simulator/parts'
 import { StatefulSystem } from '@actorlog/stateful-system'
 import { WRITE } from './draw-faults.ts'
 import { GuardedTurns, type RunGlobals, resumedOutside } from './guarded-turns.ts'

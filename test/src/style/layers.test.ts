@@ -4,6 +4,7 @@ import t from 'tap'
 import {
   briefly,
   codeOf,
+  fixturesOf,
   importsOf,
   type Source,
   sources,
@@ -100,7 +101,9 @@ for (const workspace of all) {
   t.test(`${workspace.folder} imports only what lies below it`, async (t) => {
     const faults = [
       ...wildcardsOf(workspace),
-      ...codeOf(workspace).flatMap((source) => faultsIn(workspace, source)),
+      ...[...codeOf(workspace), ...fixturesOf(workspace)].flatMap((source) =>
+        faultsIn(workspace, source),
+      ),
     ]
     for (const fault of faults) t.fail(fault, briefly())
     if (faults.length === 0) t.pass('so it is')
@@ -126,6 +129,7 @@ t.test('the law refuses each way to an inner file', async (t) => {
   t.match(faults(inner), [/no entry of @actorlog\/user-io/])
   t.match(faults(inner, 'packages/cli/src/new.test.ts'), [/no entry/])
   t.match(faults(inner.replace('import', 'export')), [/no entry/])
+  t.match(faults(inner.replace('{', "{\n  // A user's text.\n")), [/no entry/])
   t.match(faults("import '../../user-io/src/warn.ts'"), [/stays inside its package/])
   t.match(faults("new URL('../../actorlog/src/cli.ts', import.meta.url)"), [/pass the path in/])
   const manifest = { ...cli.manifest, exports: { '.': './src/main.ts', './*': './src/*.ts' } }

@@ -87,14 +87,23 @@ export function codeOf({ folder }: Workspace): Source[] {
   return sources(`${folder}/src`, '.ts')
 }
 
+/** The TypeScript files in a package's folders `fixtures`. */
+export function fixturesOf({ folder }: Workspace): Source[] {
+  return pathsUnder(`${folder}/src`)
+    .filter((path) => /(^|\/)fixtures\/.*\.ts$/.test(path))
+    .map((path) => readSource(`${folder}/src/${path}`))
+}
+
 /** The module names that a file imports, exports from, or loads; with the line of each. */
 export function importsOf(source: Source): { readonly from: string; readonly line: number }[] {
   const found: { from: string; line: number }[] = []
   const statement =
-    /(?:^|\n)\s*(?:import|export)\b[^'";]*?\bfrom\s*'([^']+)'|(?:^|\n)\s*import\s*'([^']+)'|\bimport\(\s*'([^']+)'/g
-  for (const match of source.text.matchAll(statement)) {
+    /(?:^|\n)\s*(?:import|export)\b[^'";]*?\bfrom\s*'([^']+)'|(?:^|\n)\s*import\s*'([^']+)'|\bimport(?:\.meta\.resolve)?\(\s*'([^']+)'/g
+  // An apostrophe in a comment would hide the statement around it.
+  const text = source.text.replace(/(?<=^|\s)\/\/ .*$/gm, '')
+  for (const match of text.matchAll(statement)) {
     const from = match[1] ?? match[2] ?? match[3] ?? ''
-    const upTo = source.text.slice(0, match.index + match[0].length)
+    const upTo = text.slice(0, match.index + match[0].length)
     found.push({ from, line: upTo.split('\n').length })
   }
   return found

@@ -15,7 +15,7 @@ import {
   SimProcess,
   SimWorld,
   scheduleTurn,
-} from '@actorlog/simulator/world'
+} from '@actorlog/simulator/parts'
 import { type Chain, type ChainRecord, type Host, OUTSIDE, type Value } from './chain.ts'
 import { type Declared, definitionsOf, type StageEvents, topicOf } from './definitions.ts'
 

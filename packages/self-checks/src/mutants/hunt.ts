@@ -2,10 +2,10 @@
 // code keeps under the same plan. Then the plan is shrunk, and replayed three times.
 import type { Plan } from '@actorlog/chaos/plan'
 import { drawSearchPlan } from '@actorlog/simulator/library'
+import type { Verdict } from '@actorlog/simulator/parts'
 import { runInOrder, SimulationPool } from '@actorlog/simulator/pool'
 import type { Replay } from '@actorlog/simulator/shrink'
 import { shrink } from '@actorlog/simulator/shrink'
-import type { Verdict } from '@actorlog/simulator/world'
 import type { ControlGroup } from './control-group.ts'
 import type { Mutant } from './mutant.ts'
 

@@ -3,8 +3,8 @@ import { partitionOfId } from '@actorlog/bytes'
 import { OFFSETS_TOPIC, type Plan, type PlannedFault } from '@actorlog/chaos/plan'
 import type { InjectedFault, Waits } from '@actorlog/chaos-run/runner'
 import { Administrator } from '@actorlog/simulator/clients'
-import type { SimWorld } from '@actorlog/simulator/world'
-import { FaultInjector, Observer } from '@actorlog/simulator/world'
+import type { SimWorld } from '@actorlog/simulator/parts'
+import { FaultInjector, Observer } from '@actorlog/simulator/parts'
 import { History } from '@actorlog/simulator-checkers/history'
 
 const HEALTHY_MS = 60_000

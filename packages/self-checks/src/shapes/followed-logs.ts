@@ -7,8 +7,8 @@ import {
   readEndTransactionMarker,
   readRecords,
 } from '@actorlog/records'
-import type { SimWorld } from '@actorlog/simulator/world'
-import { eachSegment } from '@actorlog/simulator/world'
+import type { SimWorld } from '@actorlog/simulator/parts'
+import { eachSegment } from '@actorlog/simulator/parts'
 
 /** A batch of records. */
 interface Batch {

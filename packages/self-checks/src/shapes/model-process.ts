@@ -5,8 +5,8 @@ import type { ApplicationProcess, ProcessEvents } from '@actorlog/chaos-run/runn
 import type { Bootstrap, ClientDoors } from '@actorlog/client'
 import type { Peer } from '@actorlog/io-interfaces'
 import type { ClientParts } from '@actorlog/simulator/clients'
-import type { SimWorld } from '@actorlog/simulator/world'
-import { type Override, overridesOf, scheduleTurn, socketsInTurns } from '@actorlog/simulator/world'
+import type { SimWorld } from '@actorlog/simulator/parts'
+import { type Override, overridesOf, scheduleTurn, socketsInTurns } from '@actorlog/simulator/parts'
 
 /** A process, from its start to its end. */
 export class ModelProcess implements ApplicationProcess {

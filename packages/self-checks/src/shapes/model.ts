@@ -1,8 +1,8 @@
 // The model of one run: starts the processes of a shape, and counts what really became of their inputs.
 
 import type { ProcessEvents } from '@actorlog/chaos-run/runner'
-import type { SimWorld } from '@actorlog/simulator/world'
-import { leaderLogs } from '@actorlog/simulator/world'
+import type { SimWorld } from '@actorlog/simulator/parts'
+import { leaderLogs } from '@actorlog/simulator/parts'
 import { LibraryService } from './library-service.ts'
 import { ModelBackend } from './model-backend.ts'
 import { type Fetched, ModelClient } from './model-client.ts'

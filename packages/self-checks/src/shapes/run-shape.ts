@@ -17,7 +17,7 @@ import {
 } from '@actorlog/chaos-run'
 import { type ApplicationRunner, serviceConnection, Waits } from '@actorlog/chaos-run/runner'
 import type { Stores } from '@actorlog/chaos-run/stores'
-import { pass, SimWorld } from '@actorlog/simulator/world'
+import { pass, SimWorld } from '@actorlog/simulator/parts'
 import { unfinishedWork } from '@actorlog/stateful-system'
 import { BatteryCluster } from './battery-cluster.ts'
 import { readOn } from './followed-logs.ts'
