@@ -1,6 +1,7 @@
 // Finds a definition on a worker thread, by importing its module. TypeScript that neither Node nor an inherited
 // loader can run goes through the tool that the project has installed: tsx, or Vite (as under vitest).
 
+import { existsSync } from 'node:fs'
 import { isAbsolute } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { isInstance, messageOf } from '@actorlog/io-node/errors'
@@ -200,6 +201,8 @@ function urlOfAttempt(module: string, attempt: number): string {
 
 function hintOf(module: string, cause: unknown): string {
   const isTypeScript = TYPESCRIPT.test(module) || codeOf(cause) === 'ERR_UNKNOWN_FILE_EXTENSION'
+  if (isTypeScript && module.startsWith('file:') && !existsSync(new URL(module)))
+    return '\nThe compiler does not rewrite the path in a URL. In compiled code, name the file that it has written.'
   if (isTypeScript && mayNeedLoader(module, cause)) return `\n${TYPESCRIPT_HINT}`
   if (/\.(test|spec)\.\w+$/.test(module))
     return '\nA worker cannot import a test file. Move the actor to a file of its own, or use "workers: 0".'
