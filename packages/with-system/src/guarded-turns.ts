@@ -41,12 +41,6 @@ export class GuardedTurns {
 
   constructor(globals?: RunGlobals) {
     this.#furtherOverrides = globals?.()
-    const probe = setImmediate(() => {})
-    if (
-      typeof probe.hasRef !== 'function' ||
-      !process.getActiveResourcesInfo().includes('Immediate')
-    )
-      throw realWorld('Fake timers are on. Turn them off: this test has a virtual time of its own.')
     this.#restore = this.#replacePromisedTimers()
   }
 

@@ -73,7 +73,10 @@ export interface TestSystem {
   /** Waits until all that was sent is handled; gives the topic's committed records, partition by partition. */
   records(topic: string): Promise<ConsumedRecord<string | null, string | null>[]>
   records<T extends AnyTopic>(topic: T): Promise<ConsumedRecord<KeyOf<T>, ValueOf<T>>[]>
-  /** Kills the processes that run the definitions, and waits until new ones have taken over. */
+  /**
+   * Kills the processes that run the definitions, and waits until new ones have taken over. The actors that the test
+   * has spawned go on: stop and spawn a durable actor to test its recovery.
+   */
   restart(options?: {
     /** The time that passes while no process runs. */
     readonly downFor?: Duration

@@ -3,10 +3,15 @@
 
 type Queue = (work: () => void) => void
 
-export const nextTick: Queue =
-  process.nextTick.name === 'nextTick' ? process.nextTick : (work) => process.nextTick(work)
+/** The fakes of Jest and Vitest have the name of the original, and their `clock`. */
+function isOwn(queue: Queue, name: string): boolean {
+  return queue.name === name && !('clock' in queue)
+}
 
-export const queueMicrotask: Queue =
-  globalThis.queueMicrotask.name === 'queueMicrotask'
-    ? globalThis.queueMicrotask
-    : (work) => globalThis.queueMicrotask(work)
+export const nextTick: Queue = isOwn(process.nextTick, 'nextTick')
+  ? process.nextTick
+  : (work) => process.nextTick(work)
+
+export const queueMicrotask: Queue = isOwn(globalThis.queueMicrotask, 'queueMicrotask')
+  ? globalThis.queueMicrotask
+  : (work) => globalThis.queueMicrotask(work)

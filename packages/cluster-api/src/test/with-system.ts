@@ -1,5 +1,6 @@
 // A test of entities and processors in virtual time. The simulator is loaded when the test runs, so that a file which
 // only uses real clusters does not pay for it.
+import { ActorError } from '@actorlog/runtime/actors'
 import type { SystemTest, SystemTestOptions } from '@actorlog/with-system'
 import { registryGlobals } from './run-registry.ts'
 
@@ -19,7 +20,21 @@ export function withSystem(options: SystemTestOptions, body: SystemTest): () => 
   if (typeof body !== 'function')
     throw new TypeError('call withSystem(options, ({ system, advance }) => { … })')
   return async () => {
+    checkRealTimers()
     const { runSystemTest } = await import('@actorlog/with-system')
     await runSystemTest(options, body, await registryGlobals())
   }
+}
+
+/** Before the simulator is loaded, which would keep the fakes for all later tests. */
+function checkRealTimers(): void {
+  const probe = setImmediate(() => {})
+  const hasRealImmediates =
+    typeof probe.hasRef === 'function' && process.getActiveResourcesInfo().includes('Immediate')
+  // Virtual time replaces `now` in the prototype, which the fake of Jest and Vitest lacks.
+  if (hasRealImmediates && Object.getPrototypeOf(performance) !== null) return
+  throw new ActorError(
+    'ACTOR_REAL_WORLD',
+    'Fake timers are on. Turn them off: this test has a virtual time of its own.',
+  )
 }
