@@ -202,7 +202,7 @@ function urlOfAttempt(module: string, attempt: number): string {
 function hintOf(module: string, cause: unknown): string {
   const isTypeScript = TYPESCRIPT.test(module) || codeOf(cause) === 'ERR_UNKNOWN_FILE_EXTENSION'
   if (isTypeScript && module.startsWith('file:') && !existsSync(new URL(module)))
-    return '\nThe compiler does not rewrite the path in a URL. In compiled code, name the file that it has written.'
+    return '\nThe file does not exist. If your code is compiled, name the file that the compiler has written.'
   if (isTypeScript && mayNeedLoader(module, cause)) return `\n${TYPESCRIPT_HINT}`
   if (/\.(test|spec)\.\w+$/.test(module))
     return '\nA worker cannot import a test file. Move the actor to a file of its own, or use "workers: 0".'

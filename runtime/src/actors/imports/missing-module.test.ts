@@ -9,7 +9,7 @@ t.test(
     await using system = await PlainSystem.start({ workers: 0 })
     await t.rejects(system.pool(join(t.testdir(), 'digest.ts')), {
       code: 'ACTOR_NOT_LOADABLE',
-      message: /name the file that it has written\.$/,
+      message: /name the file that the compiler has written\.$/,
     })
   },
 )
