@@ -13,14 +13,8 @@ export const LOADER = 'bundle-main.js'
 const ON_DEMAND_SOURCE = 'on-demand.ts'
 /** How the name of such a module's chunk ends. */
 export const ON_DEMAND = 'on-demand.js'
-/** In `code/`: the list of the loads on demand, where `MAY_BE_RESET`. */
-export const LATE_LOADS = 'late-loads.js'
-/**
- * Whether a test runner such as Jest has loaded this file. After a reset of its modules, a `require` would load a second
- * copy of each chunk, whose code knows neither the refs nor the errors of the first.
- */
-export const MAY_BE_RESET =
-  "!process.versions.bun && !process.versions.deno && !(module instanceof process.getBuiltinModule('node:module'))"
+/** In `code/`: `same-copy.cjs`. */
+export const SAME_COPY = 'same-copy.js'
 
 /** As Node does when it runs the source: an import goes only if it says `import type`. */
 export const STRIP_TYPES = { typescript: { onlyRemoveTypeImports: true } }
@@ -104,9 +98,8 @@ export function bundlePlugin(programs, dependencies) {
     generateBundle(_, files) {
       const escaped = (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, '0')}`
       for (const file of Object.values(files)) {
-        file.code = withListedLoads(withPlainExports(file.code))
-          .replace(/^#!.*/, '')
-          .replace(/[^\0-\x7f]/g, escaped)
+        const code = withPlainExports(file.code).replace(/^#!.*\n/, '')
+        file.code = withSameCopy(code, file.fileName).replace(/[^\0-\x7f]/g, escaped)
       }
     },
   }
@@ -176,12 +169,13 @@ function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
   return [{ start, end, to }]
 }
 
-/** Where a test can reset its modules, a chunk lists what it would load on demand, so that its export loads it at once. */
-function withListedLoads(code) {
-  const loads = new Set(code.match(/[\w$]+ \?\?= require\("\.\/[\w-]+-on-demand\.js"\)/g))
-  if (loads.size === 0) return code
-  const functions = [...loads].map((load) => `() => ${load}`).join(', ')
-  return `${code}\nif (${MAY_BE_RESET}) require('./${LATE_LOADS}').push(${functions});\n`
+/** Gives a chunk its part in `same-copy.cjs`. Each `require` stays a literal, which a user's bundler must see. */
+function withSameCopy(code, name) {
+  const wrapper = `module.constructor.builtinModules ? (load) => load : require("./${SAME_COPY}")(module, "${name}")`
+  return code
+    .replace(/\(\) => require\("\.\/[^"]+"\)/g, 'inSameCopy($&)')
+    .replace(/\?\?= (require\("\.\/[^"]+"\))/g, '??= inSameCopy(() => $1)()')
+    .replace(/^("use strict";\n)?/, `$&const inSameCopy = ${wrapper};\nif (!inSameCopy) return;\n`)
 }
 
 function isOwnUrl(node) {

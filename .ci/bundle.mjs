@@ -9,18 +9,25 @@
 //
 // Nothing is listed here: exports come from package.json, the rest from the modules (bundle-plugin.mjs).
 import { createHash } from 'node:crypto'
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import {
+  copyFileSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs'
 import { join, relative } from 'node:path'
 import { stderr } from 'node:process'
 import { isDeepStrictEqual } from 'node:util'
 import { readJson } from './build-steps.mjs'
 import {
   bundlePlugin,
-  LATE_LOADS,
   LOADER,
-  MAY_BE_RESET,
   ON_DEMAND,
   programName,
+  SAME_COPY,
   STRIP_TYPES,
 } from './bundle-plugin.mjs'
 import { writeNativePackages } from './native-packages.mjs'
@@ -45,9 +52,6 @@ const BUNDLE_CHECK =
  */
 const IS_NODE_MODULE =
   "!process.versions.deno && module instanceof process.getBuiltinModule('node:module')"
-
-/** The list grows while it is read, as each chunk adds its own loads. */
-const LOAD_THE_REST = `if (${MAY_BE_RESET}) for (const load of require('./code/${LATE_LOADS}')) load()`
 
 /**
  * Chunks for the modules that each worker thread loads. rolldown would make a chunk for each set of programs that share a
@@ -170,7 +174,7 @@ export async function writeBundle(folder, programs) {
   })
   const write = (name, ...lines) => writeFileSync(join(target, name), `${lines.join('\n')}\n`)
   write('package.json', '{ "type": "commonjs" }')
-  write(`code/${LATE_LOADS}`, 'module.exports = []')
+  copyFileSync(join(ROOT, '.ci/same-copy.cjs'), join(target, 'code', SAME_COPY))
   const chunks = [...output, ...(await writeNativePackages(build, target, output))]
   write('THIRD-PARTY-LICENSES', ...licensesOf(chunks))
   const hash = chunks.reduce((sum, { code }) => sum.update(code), createHash('sha256'))
@@ -183,7 +187,7 @@ export async function writeBundle(folder, programs) {
     if (exported.has(name) && fileName === `${name}.js`) {
       const cached = `require('./${LOADER}').loadExport('${name}')`
       const value = `${IS_NODE_MODULE} ? ${cached} : require('./code/${fileName}')`
-      write(fileName, LIBRARY_CHECK, BUNDLE_CHECK, `module.exports = ${value}`, LOAD_THE_REST)
+      write(fileName, LIBRARY_CHECK, BUNDLE_CHECK, `module.exports = ${value}`)
       write(`${name}.mjs`, `import all from './${fileName}'`, ...exports.map(reexport))
       continue
     }

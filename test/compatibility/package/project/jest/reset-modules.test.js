@@ -1,6 +1,7 @@
 // The code that actorlog loads on first use belongs to the copy that the test has imported, also after a reset.
-const { Cluster } = require('actorlog')
-const { ActorError, RefusalError, System, actor, broadcast } = require('actorlog/actors')
+const { ActorlogError, Cluster } = require('actorlog')
+const { ActorError, RefusalError, System, actor, broadcast, entity } = require('actorlog/actors')
+const { withSystem } = require('actorlog/test')
 
 beforeEach(() => jest.resetModules())
 
@@ -77,4 +78,27 @@ test("a refusal takes a durable actor's event back", async () => {
   } finally {
     await cluster.close()
   }
+}, 60_000)
+
+test('a taken port is an ActorlogError', async () => {
+  const cluster = await Cluster.start({ brokers: 1, port: 'auto' })
+  try {
+    const port = Number(cluster.bootstrapServers.split(':')[1])
+    await expect(Cluster.start({ brokers: 1, port })).rejects.toBeInstanceOf(ActorlogError)
+  } finally {
+    await cluster.close()
+  }
+}, 60_000)
+
+test("in virtual time, an entity's refusal is a RefusalError", async () => {
+  const door = entity('door', {
+    on: {
+      open() {
+        throw new RefusalError('locked')
+      },
+    },
+  })
+  await withSystem({ run: [door] }, async ({ system }) => {
+    await expect(system.entity(door, 'a').ask.open()).rejects.toBeInstanceOf(RefusalError)
+  })()
 }, 60_000)

@@ -1,0 +1,29 @@
+// Part of the bundle, for a `require` that is not Node's own. After `jest.resetModules()`, a chunk that is loaded late
+// would get a second copy of each chunk that it requires, whose code knows neither the refs nor the errors of the first.
+// So a late load passes its copy's chunks on. That takes a global, since the reset has replaced this module too.
+
+const LOADING = Symbol.for('actorlog.loadingChunks')
+/** The modules of the copy that began with this module, by their files. */
+const own = new Map()
+
+/**
+ * Each chunk calls this first. Undefined if its copy has run it already: the chunk then has those exports, and ends.
+ * Otherwise it gets the wrapper for its late loads.
+ */
+module.exports = (chunk, name) => {
+  const chunks = globalThis[LOADING] ?? own
+  if (globalThis[LOADING] !== undefined && chunks.get(name)?.loaded) {
+    chunk.exports = chunks.get(name).exports
+    return undefined
+  }
+  chunks.set(name, chunk)
+  return (load) => () => {
+    const outer = globalThis[LOADING]
+    globalThis[LOADING] = chunks
+    try {
+      return load()
+    } finally {
+      globalThis[LOADING] = outer
+    }
+  }
+}
