@@ -32,7 +32,8 @@ function checkRealTimers(): void {
   const hasRealImmediates =
     typeof probe.hasRef === 'function' && process.getActiveResourcesInfo().includes('Immediate')
   // Virtual time replaces `now` in the prototype, which the fake of Jest and Vitest lacks.
-  if (hasRealImmediates && Object.getPrototypeOf(performance) !== null) return
+  const hasRealClocks = Date.name === 'Date' && Object.getPrototypeOf(performance) !== null
+  if (hasRealImmediates && hasRealClocks) return
   throw new ActorError(
     'ACTOR_REAL_WORLD',
     'Fake timers are on. Turn them off: this test has a virtual time of its own.',

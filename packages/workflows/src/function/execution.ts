@@ -1,7 +1,8 @@
 // One call of a workflow's function. It goes on only when it is given an outcome, and then as far as it can, so the
 // same outcomes in the same order lead it the same way. Nothing is stored or performed here.
+
 import { timedUuid, wrapSources } from '@actorlog/io-node/sources'
-import { ActorError, invalid, isThenable } from '@actorlog/runtime/actors'
+import { ActorError, invalid, isThenable, nextTick } from '@actorlog/runtime/actors'
 import { storedValue } from '@actorlog/stateful-engine/messages'
 import type { WorkflowSettings } from '../settings.ts'
 import { CALLS_MAX, LIMITS } from '../store/limits.ts'
@@ -83,9 +84,6 @@ export const CONTINUED: ActorError = new ActorError(
   'ACTOR_CANCELLED',
   'The function continues as new.',
 )
-
-/** Taken now, before a test's fake timers can replace it. */
-const { nextTick } = process
 
 /** Resolves when no promise callback is left: a tick that one of them asks for waits for all. */
 export async function afterMicrotasks(): Promise<void> {
