@@ -169,13 +169,17 @@ function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
   return [{ start, end, to }]
 }
 
-/** Gives a chunk its part in `same-copy.cjs`. Each `require` stays a literal, which a user's bundler must see. */
+/**
+ * Gives a chunk its part in `same-copy.cjs`. Each `require` stays a literal, which a user's bundler must see. The chunk
+ * is a block, since Babel refuses a `return` outside a function.
+ */
 function withSameCopy(code, name) {
   const wrapper = `module.constructor.builtinModules ? (load) => load : require("./${SAME_COPY}")(module, "${name}")`
   return code
     .replace(/\(\) => require\("\.\/[^"]+"\)/g, 'inSameCopy($&)')
     .replace(/\?\?= (require\("\.\/[^"]+"\))/g, '??= inSameCopy(() => $1)()')
-    .replace(/^("use strict";\n)?/, `$&const inSameCopy = ${wrapper};\nif (!inSameCopy) return;\n`)
+    .replace(/^("use strict";\n)?/, `$&const inSameCopy = ${wrapper};\nif (inSameCopy) {\n`)
+    .concat('\n}\n')
 }
 
 function isOwnUrl(node) {

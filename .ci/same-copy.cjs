@@ -7,8 +7,8 @@ const LOADING = Symbol.for('actorlog.loadingChunks')
 const own = new Map()
 
 /**
- * Each chunk calls this first. Undefined if its copy has run it already: the chunk then has those exports, and ends.
- * Otherwise it gets the wrapper for its late loads.
+ * Each chunk calls this first. Undefined if its copy has run it already: the chunk then has those exports, and skips
+ * its code. Otherwise it gets the wrapper for its late loads.
  */
 module.exports = (chunk, name) => {
   const chunks = globalThis[LOADING] ?? own
