@@ -61,10 +61,6 @@ async function runSeeds(
   globals: RunGlobals | undefined,
 ): Promise<void> {
   checkKeys(options, KEYS, 'withSystem()')
-  if (process.versions['bun'] !== undefined)
-    throw invalid(
-      'withSystem() needs Node, as Bun does not show what is pending in its event loop. Use useCluster() and System.start() here.',
-    )
   const kinds = kindsOf(options)
   const { first, count } = seedsOf(options)
   const hasFaults = kinds.length > 0
