@@ -3,16 +3,15 @@
 // So a late load passes its copy's chunks on. That takes a global, since the reset has replaced this module too.
 
 const LOADING = Symbol.for('actorlog.loadingChunks')
-/** The modules of the copy that began with this module, by their files. */
-const own = new Map()
+/** The modules by their files. Whichever copy is loaded first after a reset keeps all chunks until the next reset. */
+const chunks = globalThis[LOADING] ?? new Map()
 
 /**
  * Each chunk calls this first. Undefined if its copy has run it already: the chunk then has those exports, and skips
  * its code. Otherwise it gets the wrapper for its late loads.
  */
 module.exports = (chunk, name) => {
-  const chunks = globalThis[LOADING] ?? own
-  if (globalThis[LOADING] !== undefined && chunks.get(name)?.loaded) {
+  if (chunks.get(name)?.loaded) {
     chunk.exports = chunks.get(name).exports
     return undefined
   }

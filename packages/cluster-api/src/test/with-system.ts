@@ -35,8 +35,10 @@ function checkRealTimers(): void {
   const probe = setImmediate(() => {})
   const hasRealImmediates =
     typeof probe.hasRef === 'function' && process.getActiveResourcesInfo().includes('Immediate')
+  clearImmediate(probe)
+  const hasRealDate = Date.name === 'Date' && Object.getPrototypeOf(Date) === Function.prototype
   // Virtual time replaces `now` in the prototype, which the fake of Jest and Vitest lacks.
-  const hasRealClocks = Date.name === 'Date' && Object.getPrototypeOf(performance) !== null
+  const hasRealClocks = hasRealDate && Object.getPrototypeOf(performance) !== null
   if (hasRealImmediates && hasRealClocks) return
   throw new ActorError(
     'ACTOR_REAL_WORLD',
