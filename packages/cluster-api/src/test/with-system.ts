@@ -1,6 +1,6 @@
 // A test of entities and processors in virtual time. The simulator is loaded when the test runs, so that a file which
 // only uses real clusters does not pay for it.
-import { ActorError, invalid } from '@actorlog/runtime/actors'
+import { ActorError } from '@actorlog/runtime/actors'
 import type { SystemTest, SystemTestOptions } from '@actorlog/with-system'
 import { registryGlobals } from './run-registry.ts'
 
@@ -21,7 +21,8 @@ export function withSystem(options: SystemTestOptions, body: SystemTest): () => 
     throw new TypeError('call withSystem(options, ({ system, advance }) => { … })')
   return async () => {
     if (process.versions['bun'] !== undefined)
-      throw invalid(
+      throw new ActorError(
+        'ACTOR_INVALID_ARGUMENT',
         'withSystem() needs Node, as Bun does not show what is pending in its event loop. Use useCluster() and System.start() here.',
       )
     checkRealTimers()
