@@ -13,7 +13,7 @@ export const LOADER = 'bundle-main.js'
 const ON_DEMAND_SOURCE = 'on-demand.ts'
 /** How the name of such a module's chunk ends. */
 export const ON_DEMAND = 'on-demand.js'
-/** In `code/`: `same-copy.cjs`. */
+/** The name that `same-copy.cjs` has among the bundle's chunks. */
 export const SAME_COPY = 'same-copy.js'
 
 /** As Node does when it runs the source: an import goes only if it says `import type`. */
@@ -170,7 +170,7 @@ function onDemandEdits({ type, start, end, source, specifiers }, id, chunkOf) {
 }
 
 /**
- * Gives a chunk its part in `same-copy.cjs`. Each `require` stays a literal, which a user's bundler must see. The chunk
+ * Makes a chunk call `same-copy.cjs`. Each `require` stays a literal, which a user's bundler must see. The chunk
  * is a block, since Babel refuses a `return` outside a function.
  */
 function withSameCopy(code, name) {

@@ -7,8 +7,8 @@ const LOADING = Symbol.for('actorlog.loadingChunks')
 const chunks = globalThis[LOADING] ?? new Map()
 
 /**
- * Each chunk calls this first. Undefined if its copy has run it already: the chunk then has those exports, and skips
- * its code. Otherwise it gets the wrapper for its late loads.
+ * Each chunk calls this function first, and gets the wrapper for its late loads. A chunk that has already run in this
+ * copy gets undefined and the exports of that run, and skips its code.
  */
 module.exports = (chunk, name) => {
   if (chunks.get(name)?.loaded) {

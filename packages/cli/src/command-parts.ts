@@ -1,4 +1,4 @@
-// What a command is made of: its options, connection, output and errors. Kafka's scripts are built from these too.
+// The options, connection, output and errors that our commands share with Kafka's scripts.
 
 export { CommandError, usageError } from './command-error.ts'
 export { Properties } from './connection/properties.ts'

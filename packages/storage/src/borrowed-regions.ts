@@ -22,8 +22,8 @@ export class BorrowedRegions {
   readonly #transferred: RegionEvents['transferred']
   readonly #byPath = new Map<string, Borrowing>()
   /**
-   * Where a read has failed. Only the lender can tell a broken disk from its own truncation, and it does not read what
-   * it lends. So the next region at such a place is refused, and the lender reads those batches itself.
+   * The places where a read has failed. Only the lender can tell a broken disk from its own truncation, but the lender
+   * skips reading lent batches. So the next region at such a place is refused, and the lender reads the batches itself.
    */
   readonly #unreadable = new Set<string>()
 

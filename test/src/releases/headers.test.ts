@@ -1,4 +1,4 @@
-// The times and keys that a release has stored in headers count in place of the records' own.
+// A release has stored times and keys in headers. Today's code must prefer those to a record's timestamp and key.
 
 import { readFileSync } from 'node:fs'
 import { Client } from '@actorlog/client'

@@ -90,7 +90,7 @@ export const parent: ActorDefinition<Parent> = actor('parent', {
   },
 })
 
-/** `samples` is undefined in the test, so a step that ran again would not give the stored value. */
+/** Only the writer passes `samples`. So in the test, a step's value can only come from the stored journal. */
 export function definitionsOf(samples: Samples | undefined): Definitions {
   const isWriting = samples !== undefined
   const shelf: EntityDefinition<Shelf> = entity('shelf', {
@@ -133,7 +133,7 @@ export function definitionsOf(samples: Samples | undefined): Definitions {
       run.setProgress(input)
       const step = await run.step('samples', () => samples)
       const thrown = await caught(run, 'declined', declined)
-      // A refusal that is a part of the result would be redacted, as any error in a value is.
+      // The result holds the refusal's contents as plain data, since an error inside a value is stored redacted.
       const refused = contentsOf(await caught(run, 'refused', refusal))
       const child = await run.child('child', errand, input, { id: 'child' })
       const received = await run.receive('first')

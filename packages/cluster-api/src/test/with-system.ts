@@ -31,7 +31,7 @@ export function withSystem(options: SystemTestOptions, body: SystemTest): () => 
   }
 }
 
-/** Before the simulator is loaded, which would keep the fakes for all later tests. */
+/** Refuses fake timers. The check precedes the import of the simulator, which would keep the fakes for later tests. */
 function checkRealTimers(): void {
   const probe = setImmediate(() => {})
   const hasRealImmediates =

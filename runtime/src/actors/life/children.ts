@@ -11,7 +11,7 @@ import type { ActorParts, Child } from './cell.ts'
 import type { Instance } from './instance.ts'
 import { killChild } from './stopping.ts'
 
-/** `this.spawn` of `instance`. */
+/** Does the work of `this.spawn` in a handler or hook. `instance` is the parent. */
 export function spawnChild(
   instance: Instance,
   definition: AnyDefinition,
