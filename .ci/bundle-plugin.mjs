@@ -126,8 +126,11 @@ async function withoutTypes(source, id) {
 function withPlainExports(code) {
   const declared = /^(?:(?:async )?function\*? ([\w$]+)\(|const ([\w$]+) =|var ([\w$]+) = class )/gm
   const fixed = new Set([...code.matchAll(declared)].flatMap((match) => match.slice(1)))
-  const getter = /^\tget: function\(\) \{\n\t\treturn ([\w$]+);\n\t\}$(?=\n\}\);)/gm
-  return code.replace(getter, (text, name) => (fixed.has(name) ? `\tvalue: ${name}` : text))
+  const getter =
+    /^Object\.defineProperty\(exports, "([\w$]+)", \{\n\tenumerable: true,\n\tget: function\(\) \{\n\t\treturn ([\w$]+);\n\t\}\n\}\);$/gm
+  return code.replace(getter, (text, key, name) =>
+    fixed.has(name) ? `exports.${key} = ${name};` : text,
+  )
 }
 
 /** The replacements in a module's syntax tree that make its URLs and computed imports work in the bundle. */

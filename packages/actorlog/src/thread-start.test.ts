@@ -11,9 +11,9 @@ const bundled: typeof modules = await import(
 )
 
 const JOB = `exports.loaded = () => [Object.keys(require.cache), process.moduleLoadList]`
-const BYTES_MAX = 431_000
+const BYTES_MAX = 417_000
 const OWN_THREAD_BYTES_MAX = 17_000
-const IMPORT_BYTES_MAX = 655_000
+const IMPORT_BYTES_MAX = 640_000
 
 t.test('a thread loads only what its first job needs', async (t) => {
   const job = join(t.testdir({ 'job.cjs': JOB }), 'job.cjs')
