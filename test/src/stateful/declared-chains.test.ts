@@ -708,7 +708,7 @@ for (const isStill of [false, true])
   )
 
 const CIRCLE =
-  /^The processor '(a|b|c)' is in a circle: in 'filledBy' it names .* a topic of their own/
+  /^The processor '(a|b|c)' is in a circle: in 'filledBy' it names .* a topic of their own.* in 'noWaitFor'/
 const circle = [
   passing('a', { topic: Orders, filledBy: 'c' }, Checks),
   passing('b', { topic: Checks, filledBy: 'a' }, Further),

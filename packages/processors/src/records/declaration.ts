@@ -107,7 +107,7 @@ export function checkNoCircle(
   if (way === undefined) return
   const names = way.map((each) => `'${each}'`).join(', which names ')
   throw invalid(
-    `The processor '${name}' is in a circle: in 'filledBy' it names ${names}. Each would wait for the one before it, and no window would close. Send the records that go back to a topic of their own, and read that topic with a further processor.`,
+    `The processor '${name}' is in a circle: in 'filledBy' it names ${names}. Each would wait for the one before it, and no window would close. Send the records that go back to a topic of their own, and read that topic with a further processor. If those records may be late, name their writer in 'noWaitFor' instead.`,
   )
 }
 
