@@ -284,7 +284,7 @@ export const SUITES = [
   compatibility('all', 'entities full', 'java', { minutesMax: 60 }),
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
   compatibility('all', 'testcontainers full', 'go java namespaces python rust', { minutesMax: 40 }),
-  compatibility('all', 'jar full', 'java micromamba namespaces pgrep python'),
+  compatibility('all', 'jar full', 'java micromamba namespaces pgrep python', { minutesMax: 60 }),
   compatibility('all', 'embedded-kafka', 'java python', { minutesMax: 40 }),
   compatibility('all', 'docker full', 'curl debian engine go java kcat micromamba python', {
     minutesMax: 60,
