@@ -67,8 +67,8 @@ export const NEEDS = {
   },
   qemu: {
     what: 'QEMU for arm64',
-    probe: 'hash qemu-aarch64 && [[ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ]]',
-    debian: 'qemu-user libstdc++6-arm64-cross',
+    probe: 'hash qemu-aarch64 && ls /usr/aarch64-linux-gnu/lib/lib{stdc++.so.6,atomic.so.1}',
+    debian: 'qemu-user libstdc++6-arm64-cross libatomic1-arm64-cross',
   },
   history: {
     what: 'the git history',
