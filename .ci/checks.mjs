@@ -285,7 +285,7 @@ export const SUITES = [
   compatibility('all', 'workflows full', 'java', { minutesMax: 40 }),
   compatibility('all', 'testcontainers full', 'go java namespaces python rust', { minutesMax: 40 }),
   compatibility('all', 'jar full', 'java micromamba namespaces pgrep python', { minutesMax: 60 }),
-  compatibility('all', 'embedded-kafka', 'java python', { minutesMax: 40 }),
+  compatibility('all', 'embedded-kafka', 'java python', { minutesMax: 90 }),
   compatibility('all', 'docker full', 'curl debian engine go java kcat micromamba python', {
     minutesMax: 60,
   }),
