@@ -1,6 +1,7 @@
 // The part of the imitation of macOS that is inside Node: the name of the platform, and no /proc. macos.c loads it.
 const fs = require('node:fs')
 const Module = require('node:module')
+const { getCallSites } = require('node:util')
 const threads = require('node:worker_threads')
 
 const OPTION = `--require "${__filename}"`
@@ -10,14 +11,9 @@ else if (env.NODE_OPTIONS) env.NODE_OPTIONS = env.NODE_OPTIONS.replace(`${OPTION
 
 // Packages choose their binaries by the platform, so they are told the truth. The bundle has copies of two.
 const PACKAGE = /\/node_modules\/(?!actorlog\/)|\/(lmdb|fs-native-extensions)\/\w+\.cjs$/
-const OwnError = Error
 function platform() {
-  const { prepareStackTrace, stackTraceLimit } = OwnError
-  Object.assign(OwnError, { prepareStackTrace: (_, frames) => frames, stackTraceLimit: 4 })
-  const trace = {}
-  OwnError.captureStackTrace(trace, platform)
-  const files = trace.stack.map((frame) => frame.getFileName() ?? 'node:')
-  Object.assign(OwnError, { prepareStackTrace, stackTraceLimit })
+  const [, ...callers] = getCallSites(5, { sourceMap: false })
+  const files = callers.map(({ scriptName }) => scriptName || 'node:')
   return PACKAGE.test(files.find((file) => !file.startsWith('node:')) ?? '') ? 'linux' : 'darwin'
 }
 function set(value) {
