@@ -1,4 +1,4 @@
-// A release has stored times and keys in headers. Today's code must prefer those to a record's timestamp and key.
+// A release has stored times and keys in headers. Today's code must prefer the headers to a record's timestamp and key.
 
 import { readFileSync } from 'node:fs'
 import { Client } from '@actorlog/client'

@@ -44,7 +44,7 @@ export class Instance {
   constructor(cell: Cell, definition: AnyDefinition) {
     this.cell = cell
     this.definition = definition
-    // `handlersOn` would find none either, but naming it loads the interceptors' code.
+    // Only an actor with interceptors calls `handlersOn`, since the first call loads the interceptors' code.
     const { on, interceptors = cell.endpoint.interceptors } = definition.behavior
     this.handlers =
       interceptors === undefined ? on : intercepted.handlersOn(cell.endpoint, definition)
