@@ -4,7 +4,7 @@
 //
 //   node bench/dist/clients.bench.js [--quick] [--only REGEX] [--gate] [--beside CHECKOUT]
 //
-// `--beside` adds the consumer of another built checkout.
+// `--beside` adds the producer and the consumer of another built checkout.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -44,8 +44,10 @@ interface Workload {
 
 const PRODUCE: readonly Workload[] = [
   { figure: 'sendBatch', client: 'actorlog', name: 'arrays' },
+  { figure: 'sendBatchBeside', client: 'beside', name: 'arrays' },
   { figure: 'librdkafka', client: 'librdkafka', name: 'send' },
   { figure: 'send', client: 'actorlog', name: 'send' },
+  { figure: 'sendBeside', client: 'beside', name: 'send' },
   { figure: 'kafkajsSend', client: 'kafkajs', name: 'send', rivalOf: 'othersSend' },
   { figure: 'platformaticSend', client: 'platformatic', name: 'send', rivalOf: 'othersSend' },
   { figure: 'kafkajsArrays', client: 'kafkajs', name: 'arrays', rivalOf: 'othersArrays' },
@@ -73,6 +75,9 @@ const RATIOS = {
   sendToOthersArrays: ['send', 'othersArrays'],
   consumeToOthers: ['consume', 'othersConsume'],
   consumeBatchesToOthers: ['consumeBatches', 'othersConsume'],
+  sendBatchToBeside: ['sendBatch', 'sendBatchBeside'],
+  sendToBeside: ['send', 'sendBeside'],
+  sendCpuToBeside: ['sendCpu', 'sendBesideCpu'],
   consumeToBeside: ['consume', 'consumeBeside'],
   consumeCpuToBeside: ['consumeCpu', 'consumeBesideCpu'],
   consumeBatchesToBeside: ['consumeBatches', 'consumeBatchesBeside'],
