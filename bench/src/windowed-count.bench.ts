@@ -4,10 +4,11 @@
 // its rate is level. `backlog.ts` says what is timed.
 //
 //   node bench/dist/windowed-count.bench.js [--loads by-key,by-new-key,map,lookup,join,not-ascii,json]
-//     [--records 1000000] [--rounds 3] [--warm-up 600] [--processes 1] [--against HOST:PORT]
+//     [--records 1000000] [--rounds 3] [--warm-up 600] [--processes 1] [--against HOST:PORT] [--beside CHECKOUT]
 //
 // --warm-up is the most seconds for one load on one side. --processes runs that many processes of ours in turn, each
-// with its own figures, since V8 may decide differently in each.
+// with its own figures, since V8 may decide differently in each. --beside puts the processors of another built checkout
+// in the place of Kafka Streams.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,6 +36,7 @@ interface Side {
 const { values } = parseArgs({
   options: {
     against: { type: 'string' },
+    beside: { type: 'string' },
     gate: { type: 'boolean' },
     loads: { type: 'string', default: LOADS.join() },
     processes: { type: 'string', default: '1' },
@@ -80,10 +82,15 @@ function suffixOf(at: number): string {
   return at === 0 ? '' : ` (${at + 1})`
 }
 
-async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
+async function startOtherSide(servers: string): Promise<(Application & Disposable) | undefined> {
+  if (values.beside !== undefined)
+    return ProcessorProcess.start(servers, { checkout: values.beside })
   const missing = ApacheKafka.missing()
-  if (missing !== undefined) skip('Kafka Streams', missing)
-  using theirs = missing === undefined ? await kafkaStreams(servers, home) : undefined
+  return missing === undefined ? kafkaStreams(servers, home) : skip('Kafka Streams', missing)
+}
+
+async function compare(servers: string, brokerPid: number | undefined): Promise<void> {
+  using theirs = await startOtherSide(servers)
   const length = Number(values.processes)
   const ours = await Promise.all(Array.from({ length }, () => ProcessorProcess.start(servers)))
   using _ours = { [Symbol.dispose]: () => ours.forEach((it) => void it[Symbol.dispose]()) }
@@ -112,7 +119,7 @@ async function compare(servers: string, brokerPid: number | undefined): Promise<
       loads.flatMap((load) => {
         const [own, other] = [results[`ours ${load}`], results[`theirs ${load}`]]
         if (own === undefined || other === undefined) return []
-        const name = `${load}, against Kafka Streams`
+        const name = `${load}, against ${values.beside ?? 'Kafka Streams'}`
         return [{ name, value: own.median / other.median, atLeast: 1 }]
       }),
     details: { records: backlog.records, warmUps },
