@@ -34,7 +34,7 @@ t.test('acks=1 loses a record when its leader is isolated', LONG, async (t) => {
   }
   const { findings } = await run(scenario, 'sender', '1')
   t.match(findings, [{ checker: 'acknowledged-lost', sentence: /the application's fault/ }])
-  t.match(findings[0]?.explanation?.join('\n'), /order-\d+.*became the leader.*use acks=all/s)
+  t.match(findings[0]?.explanation?.join('\n'), /order-\d+.*became the leader.*set acks=all/s)
   const twin = await run(scenario, 'sender', '-1')
   t.same(twin.findings, [])
   t.match(twin.application, { traffic: { acknowledged: 40 } })
