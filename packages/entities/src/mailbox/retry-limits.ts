@@ -1,7 +1,10 @@
-// How long a tell or timer is tried again if its `retry` names no `attempts`. Pure.
+// How long a tell or timer is tried again. Pure.
 //
-// The time counts from the first failure, and is that of the attempts and of the pauses between them. What passes
-// beyond a pause is left out, so a downtime of the application uses none of it.
+// Without `attempts` in its `retry`, the time counts from the first failure, and is that of the attempts and of the
+// pauses between them. What passes beyond a pause is left out, so a downtime of the application uses none of it.
+//
+// A new owner may have the code that mends the failure, so it tries at once. With a number of `attempts` it waits for
+// the rest of the pause, or a few rebalances would use them up.
 import type { Retry } from '@actorlog/stateful-engine/handlers'
 import { pauseMsOf } from '@actorlog/stateful-engine/handlers'
 import { isMistake } from '@actorlog/stateful-engine/messages'
@@ -21,10 +24,17 @@ export function failingAfter(mail: Mail, retry: Retry, failure: Failure): Failin
   const { message, error, tookMs, now } = failure
   const { failing: before, attempts } = mail
   const mistakes = (before?.mistakes ?? 0) + Number(isMistake(error))
-  if (before === undefined) return { message, at: now, since: now, forMs: 0, mistakes }
+  const isCounted = retry.minMs === undefined && Number.isFinite(retry.attempts)
+  const until = isCounted ? now + pauseMsOf(retry, attempts + 1) : undefined
+  if (before === undefined) return { message, at: now, since: now, forMs: 0, mistakes, until }
   const pausedMs = Math.min(Math.max(0, now - tookMs - before.at), pauseMsOf(retry, attempts))
   const { since = before.at - before.forMs } = before
-  return { message, at: now, since, forMs: before.forMs + pausedMs + tookMs, mistakes }
+  return { message, at: now, since, forMs: before.forMs + pausedMs + tookMs, mistakes, until }
+}
+
+/** What is left of the pause that an earlier owner has begun, whose clock may have been ahead. */
+export function pauseLeftMs({ failing }: Mail, now: number): number {
+  return failing?.until === undefined ? 0 : failing.until - Math.max(now, failing.at)
 }
 
 /** `retry`, without its limit on attempts while the message has time left. */

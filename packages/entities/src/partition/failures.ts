@@ -15,6 +15,7 @@ import { decodeValue, encodeValue } from '@actorlog/stateful-engine/state'
 import type { Holds } from '../mailbox/holds.ts'
 import type { Mail } from '../mailbox/mail.ts'
 import type { Mailbox, Mailboxes } from '../mailbox/mailboxes.ts'
+import { pauseLeftMs } from '../mailbox/retry-limits.ts'
 import type { EntitySettings } from '../settings.ts'
 import { decodeTimer, type Firing } from '../store/records.ts'
 import type { Timers } from '../store/timers.ts'
@@ -58,6 +59,16 @@ export class Failures {
     this.#parts.reports.retrying(mailbox, error)
   }
 
+  /** Before an attempt. Returns whether the mailbox waits for the rest of an earlier owner's pause instead. */
+  continuePause(mailbox: Mailbox, now: number): boolean {
+    const leftMs = pauseLeftMs(mailbox.first, now)
+    if (leftMs <= 0 || this.#parts.deletions.isBehind(mailbox.first)) return false
+    mailbox.first.isSearched = false
+    this.#parts.mailboxes.suspend(mailbox)
+    this.pauses.beginFor(mailbox, leftMs, now)
+    return true
+  }
+
   /** Gives up a first message that a person has skipped. */
   skip(mailbox: Mailbox): void {
     this.giveUp(mailbox, skippedError(mailbox.first.error), false)
@@ -66,8 +77,10 @@ export class Failures {
   /** Ends the pauses and some of the holds whose time is up. Returns whether there were any holds. */
   endDue(now: number): boolean {
     const { mailboxes, holds } = this.#parts
-    for (let due = this.pauses.takeDue(now); due !== undefined; due = this.pauses.takeDue(now))
+    for (let due = this.pauses.takeDue(now); due !== undefined; due = this.pauses.takeDue(now)) {
+      forgetPause(due.first)
       mailboxes.resume(due)
+    }
     return holds.expire(now)
   }
 
@@ -160,6 +173,10 @@ export class Failures {
       return this.giveUp(opened, skippedError(hold.error), hold.until !== null)
     }
     const mailbox = mailboxes.of(id)
+    if (command === 'retry' && mailbox?.first.sequence === sequence) {
+      forgetPause(mailbox.first)
+      mailboxes.changed(mailbox.first)
+    }
     if (mailbox?.first.sequence !== sequence || !this.pauses.has(mailbox)) {
       // Its attempt is under way, or about to begin.
       if (command === 'skip') mailboxes.skip(id, sequence)
@@ -173,6 +190,10 @@ export class Failures {
   #now(): number {
     return this.#parts.task.client.doors.clock.timestamp()
   }
+}
+
+function forgetPause(mail: Mail): void {
+  mail.failing &&= { ...mail.failing, until: undefined }
 }
 
 function skippedError(cause = ''): ActorError {

@@ -55,6 +55,8 @@ export interface Failing {
   readonly forMs: number
   /** Those whose error no outage causes. */
   readonly mistakes: number
+  /** Only while a pause lasts that a new owner must go on with: its end, in ms since 1970. */
+  readonly until?: number | undefined
 }
 
 /** What is stored with the envelope of a message that is not done. */

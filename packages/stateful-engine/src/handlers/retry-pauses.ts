@@ -34,7 +34,11 @@ export class RetryPauses<Key> {
 
   /** After the `attempts`-th failed attempt. */
   begin(key: Key, retry: Retry, attempts: number, now: number): void {
-    this.#ends.set(key, this.#time(now) + pauseMsOf(retry, attempts))
+    this.beginFor(key, pauseMsOf(retry, attempts), now)
+  }
+
+  beginFor(key: Key, ms: number, now: number): void {
+    this.#ends.set(key, this.#time(now) + ms)
   }
 
   /** Makes the key due at once. */

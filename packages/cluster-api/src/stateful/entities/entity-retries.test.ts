@@ -91,6 +91,50 @@ t.test('explicit attempts hold, also for a handler that inherits them', async (t
   })()
 })
 
+t.test('restarts use up none of the explicit attempts', async (t) => {
+  const { account, service } = bank({ retry: { attempts: 3, backoff: '1h' } })
+  await withSystem({ run: [account] }, async (test) => {
+    await test.system.entity(account, 'ada').tell.credit(5)
+    await test.advance('20m')
+    await test.restart()
+    await test.restart({ downFor: '20m' })
+    await test.advance('19m')
+    t.equal(service.calls, 1)
+    await test.advance('2m')
+    t.equal(service.calls, 2)
+    service.isDown = false
+    await test.restart({ downFor: '1h' })
+    t.equal(await test.system.entity(account, 'ada').ask.balance(), 5)
+  })()
+})
+
+for (const attempts of [undefined, Number.POSITIVE_INFINITY])
+  t.test(`a new process does not wait for a pause with attempts: ${attempts}`, async (t) => {
+    const { account, service } = bank({ retry: { attempts, backoff: '20m' } })
+    await withSystem({ run: [account] }, async (test) => {
+      await test.system.entity(account, 'ada').tell.credit(5)
+      await test.advance('1m')
+      await test.restart()
+      await test.advance('1m')
+      t.equal(service.calls, 2)
+    })()
+  })
+
+for (const when of ['before', 'after'])
+  t.test(`a retry ends a pause ${when} a new process has taken it over`, async (t) => {
+    const { account, service } = bank({ retry: { attempts: 3, backoff: '1h' } })
+    await withSystem({ run: [account] }, async (test) => {
+      await test.system.entity(account, 'ada').tell.credit(5)
+      await test.advance('1m')
+      await test.restart({ run: when === 'before' ? [] : [account] })
+      service.isDown = false
+      await entityFailures.settle(test.cluster, 'account', 'retry', { id: 'ada' })
+      if (when === 'before') await test.restart({ run: [account] })
+      await test.advance('1m')
+      t.equal(service.calls, 2)
+    })()
+  })
+
 t.test("'records' waits for the dead letters of messages that follow each other", async (t) => {
   const { account } = bank({ retry: { backoff: '5m' } })
   await withSystem({ run: [account] }, async ({ system, records }) => {
