@@ -189,7 +189,7 @@ t.test('a topic that would lose state is refused by name', async (t) => {
   await t.rejects(system.spawn(durable, 'a'), /'lossy-snapshots' has/)
 })
 
-for (const role of ['replies', 'inbox', 'changelog']) {
+for (const role of ['replies', 'inbox']) {
   t.test(
     `the ${role} of a running kind comes back as it was`,
     role === 'replies' ? {} : LONG,
@@ -210,6 +210,26 @@ for (const role of ['replies', 'inbox', 'changelog']) {
     },
   )
 }
+
+t.test('a running kind does not start over when its changelog is deleted', LONG, async (t) => {
+  const system = await start(t)
+  const kind = counter('forgetful', { partitions: 1 })
+  await system.run(kind)
+  await system.entity(kind, 'a').ask.add()
+  // The group learns of the work later than the changelog, and is the only witness of it afterwards.
+  await eventually(async () => {
+    const [group] = await admin.describeGroups(['entity.forgetful'])
+    return (group?.offsets[0]?.committed ?? 0n) > 0n
+  })
+  const refused = new Promise<string>((resolve) =>
+    system.watch((it) => {
+      if ('error' in it && /has no record of that/.test(String(it.error))) resolve(String(it.error))
+    }),
+  )
+  await admin.deleteTopics(['entity.forgetful.changelog'])
+  await system.entity(kind, 'a').tell.add()
+  t.match(await refused, /would lack its states.*group delete entity\.forgetful/)
+})
 
 t.test('a producer that may not create topics does not bring a deleted one back', async (t) => {
   await admin.createTopics({ name: 'gone' })
