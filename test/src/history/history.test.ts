@@ -9,7 +9,7 @@ import { faultsOf, runSeed } from './run-seed.ts'
 t.setTimeout(900_000)
 
 /** Broker faults with own client ids, and consumers of one client id that are easy to confuse. */
-const KNOWN_SEEDS = [24, 33, 65, 84, 600_711_258, 1_517_017_232]
+const KNOWN_SEEDS = [24, 33, 65, 84, 600_711_258, 1_517_017_232, 1_833_249_555]
 const first = Number(env['TEST_SEED'] ?? 1)
 
 for (const seed of [...KNOWN_SEEDS, ...searchSize([], range(first, first + 99))])

@@ -86,7 +86,9 @@ export class Readers {
     // If this Fetch may follow either a commit or the end, so may the next.
     use.ends = use.ends.filter((it) => (lookup === undefined ? it.offset !== offset : it !== end))
     const goesOn = known !== undefined && known.member?.leftAt === undefined
-    const earlier = goesOn || fitting.length > 0 ? undefined : movedReader(use, offset, connection)
+    // A lookup that fits, of a commit or of the end, may be that of another consumer with this client id.
+    const mayBeNew = fitting.length > 0 || end !== undefined
+    const earlier = goesOn || mayBeNew ? undefined : movedReader(use, offset, connection)
     const moved =
       earlier && !this.attribution.hasRival(earlier.member, event, use, connection)
         ? earlier
