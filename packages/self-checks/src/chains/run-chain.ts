@@ -136,7 +136,10 @@ class RunningChain {
     )
   }
 
-  /** Each live record is stored before the next is sent, so a partition lags by no more than its plan says. */
+  /**
+   * Each live record is stored before the next is sent, so a partition lags by no more than its plan says. No record is
+   * sent before its own time: ahead of the clock, the last records would not close all windows.
+   */
   async #write(process: SimProcess, client: Client, input: readonly ChainRecord[]): Promise<void> {
     const { partitions, brokers, hosts, lag } = this.#chain
     const { backlog, pauseMs, timeIn } = this.#chain.input
@@ -155,13 +158,18 @@ class RunningChain {
           ? { key, value: { ...value, time } }
           : { key, value, timestamp: new Date(time) },
       )
-    await Promise.all(input.slice(0, backlog).map(send))
+    const clockZero = this.#world.system.timestamp - this.#world.nowMs
+    const stored = input.slice(0, backlog)
+    const aheadMs = Math.max(...stored.map(({ time }) => time)) - this.#world.system.timestamp
+    if (aheadMs > 0) await process.sleep(aheadMs)
+    await Promise.all(stored.map(send))
     this.#beganAtMs = this.#world.nowMs
     for (const host of hosts) this.#stage.later(host.startMs, () => this.#start(host, 0))
     const live = input.slice(backlog).map((record, at) => {
       const partition = partitionOfKey(Buffer.from(record.key), partitions[record.topic] ?? 1)
       const lagMs = lag?.partitions.includes(`${record.topic}-${partition}`) ? lag.ms : 0
-      return { record, atMs: this.#beganAtMs + at * pauseMs + lagMs }
+      const atMs = Math.max(this.#beganAtMs + at * pauseMs, record.time - clockZero)
+      return { record, atMs: atMs + lagMs }
     })
     for (const { record, atMs } of live.sort((a, b) => a.atMs - b.atMs)) {
       await process.sleep(atMs - this.#world.nowMs)
