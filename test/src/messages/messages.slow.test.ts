@@ -89,6 +89,13 @@ t.test('a child does not come back with the input of its predecessor', async (t)
   )
 })
 
+t.test('an instance may start before the death of its predecessor is reported', async (t) => {
+  t.equal(
+    await judge('--kind', 'rooms', '--from', 237, '--seeds', 1),
+    'seeds from 237: 1 passed, 0 failed\n',
+  )
+})
+
 t.test('a seed gives the same run each time', LONG, async (t) => {
   const run = () => judge('--seeds', 200, '--plant', 'a closed port throws', '--verbose')
   const [first, second] = await Promise.all([run(), run()])

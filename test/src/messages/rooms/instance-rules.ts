@@ -18,7 +18,7 @@ export const INSTANCE_RULES: Rules = {
   *'one-instance'(history) {
     for (const life of history.lives) {
       const before = history.livesOf(life.label).findLast(({ born }) => born < life.born)
-      if (before && Math.min(before.gone, before.startFailed, before.lost) > life.born)
+      if (before && !hasEndedBefore(history, before, life))
         yield `${nameOf(life)} has started beside ${nameOf(before)}`
       if (history.takesOf(life).some(({ index }) => index < life.ready || index > life.over))
         yield `${nameOf(life)} has taken a message before its start or after its end`
@@ -210,4 +210,11 @@ export function restartsWith(history: RoomsHistory, child: string): string[] {
   const all = history.childrenOf(parent)
   const from = parent.role.strategy === 'rest-for-one' ? all.indexOf(child) : 0
   return all.slice(from).filter((sibling) => sibling !== child)
+}
+
+/** A busy main thread may report a thread's death after the worker's next thread has started the successor. */
+function hasEndedBefore(history: RoomsHistory, before: Life, next: Life): boolean {
+  if (Math.min(before.gone, before.startFailed, before.lost) < next.born) return true
+  const isReplaced = before.lost !== NEVER && before.worker === next.worker
+  return isReplaced && history.entries.slice(next.born).every((it) => it.thread !== before.thread)
 }
