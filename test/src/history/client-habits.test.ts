@@ -7,8 +7,8 @@ import { Account, range } from './account.ts'
 import { Caller, eventually, type Setting } from './caller.ts'
 import { Group } from './group.ts'
 import { Member } from './member.ts'
-import { createTopic } from './topics.ts'
-import { write } from './writers.ts'
+import { createTopic, offsetAt } from './topics.ts'
+import { write as writeWith } from './writers.ts'
 
 async function clientsOf(setting: Setting) {
   const writer = new Caller(setting, 'writer')
@@ -17,9 +17,10 @@ async function clientsOf(setting: Setting) {
   return {
     ...setting,
     writer,
+    place,
     /** Each has its own connections. */
     caller: () => new Caller(setting, 'shop'),
-    write: () => write(writer, place),
+    write: () => writeWith(writer, place),
     async join(protocol: 'consumer' | 'classic' = 'consumer') {
       const group = new Group('billing', protocol)
       const member = new Member(new Caller(setting, 'shop'), group, [place], 'A'.repeat(22))
@@ -248,3 +249,21 @@ for (const [waitMs, timeoutMs] of [
     )
   })
 }
+
+t.test('a member that has asked for the end goes on there over a new connection', async (t) => {
+  const { lines } = await play(async ({ write, join, fetch, caller, place }) => {
+    await write()
+    const { member } = await join()
+    const [first, second] = [caller(), caller()]
+    // Its client id is not its own.
+    await writeWith(member.caller, place)
+    await offsetAt(member.caller, place, 'end')
+    await fetch(first, 0)
+    await fetch(first, 2)
+    first.close()
+    await fetch(second, 2)
+    await write()
+    await fetch(second, 2)
+  })
+  t.same(lines, ['billing 0-2'])
+})

@@ -82,17 +82,19 @@ export class Readers {
     const hasRead = isSwitch && fitting.length === 0 && (known !== undefined || event.isExtra)
     const end =
       isCommitted || isAtStart || hasRead ? undefined : use.ends.find((it) => it.offset === offset)
-    const origin = lookup !== undefined && lookup.offset > 0 ? 'commit' : end && 'end'
     // If this Fetch may follow either a commit or the end, so may the next.
     use.ends = use.ends.filter((it) => (lookup === undefined ? it.offset !== offset : it !== end))
     const goesOn = known !== undefined && known.member?.leftAt === undefined
-    // A lookup that fits, of a commit or of the end, may be that of another consumer with this client id.
-    const mayBeNew = fitting.length > 0 || end !== undefined
+    // Members ask for the end too, for their lag. So that lookup alone does not mean a new consumer.
+    const mayBeNew = fitting.length > 0 || (end !== undefined && this.#hasUnknownReader(connection))
     const earlier = goesOn || mayBeNew ? undefined : movedReader(use, offset, connection)
     const moved =
       earlier && !this.attribution.hasRival(earlier.member, event, use, connection)
         ? earlier
         : undefined
+    const isFromEnd = end !== undefined && moved === undefined
+    const origin =
+      lookup !== undefined && lookup.offset > 0 ? 'commit' : isFromEnd ? 'end' : undefined
     const source =
       lookup ??
       moved ??
@@ -102,7 +104,7 @@ export class Readers {
       (goesOn || fitting.length > 0 ? undefined : this.attribution.onlyUser(event, use, connection))
     const reader = goesOn
       ? known
-      : this.#add(event, connection, { origin, beganAt: lookup?.at ?? end?.at ?? at })
+      : this.#add(event, connection, { origin, beganAt: lookup?.at ?? (isFromEnd ? end.at : at) })
     const isBack = goesOn && offset <= reader.position
     // Another connection may have got the offsets between.
     const passed = { from: goesOn ? reader.position : offset - 1, to: offset }
@@ -282,6 +284,12 @@ export class Readers {
     if ((member ?? reader.member) !== undefined) reader.group = member?.group
     reader.member = member
     reader.isShared = member === undefined && use.recent.length > 1
+  }
+
+  /** Whether the connection reads a partition, but not for a known member. */
+  #hasUnknownReader(connection: Connection): boolean {
+    const readers = this.#byConnection.get(connection)?.values()
+    return readers?.some(({ member }) => member === undefined) === true
   }
 
   #find({ topicId, partition }: Place, connection: Connection): Reader | undefined {
