@@ -237,16 +237,18 @@ export class Mailboxes {
     this.#willPark(mail)
   }
 
-  /** Marks a message as skipped, wherever it waits. Does nothing if it is done. */
-  skip(id: string, sequence: number): void {
+  /** Changes a message and stores it again, wherever it waits. Does nothing if it is done. */
+  update(id: string, sequence: number, change: (mail: Mail) => void): void {
     let mail = this.#byName.get(id)?.first
     while (mail !== undefined && mail.sequence !== sequence) mail = mail.next
     if (mail !== undefined) {
-      mail.isSkipped = true
+      change(mail)
       return this.#willPark(mail)
     }
     const spilled = this.#spilled.get(id, sequence)
-    if (spilled !== undefined) this.#spilled.replace({ ...spilled, isSkipped: true })
+    if (spilled === undefined) return
+    change(spilled)
+    this.#spilled.replace(spilled)
   }
 
   /** Removes a message, if it still waits behind another. */

@@ -24,17 +24,17 @@ export function failingAfter(mail: Mail, retry: Retry, failure: Failure): Failin
   const { message, error, tookMs, now } = failure
   const { failing: before, attempts } = mail
   const mistakes = (before?.mistakes ?? 0) + Number(isMistake(error))
-  const isCounted = retry.minMs === undefined && Number.isFinite(retry.attempts)
-  const until = isCounted ? now + pauseMsOf(retry, attempts + 1) : undefined
-  if (before === undefined) return { message, at: now, since: now, forMs: 0, mistakes, until }
+  if (before === undefined) return { message, at: now, since: now, forMs: 0, mistakes }
   const pausedMs = Math.min(Math.max(0, now - tookMs - before.at), pauseMsOf(retry, attempts))
   const { since = before.at - before.forMs } = before
-  return { message, at: now, since, forMs: before.forMs + pausedMs + tookMs, mistakes, until }
+  return { message, at: now, since, forMs: before.forMs + pausedMs + tookMs, mistakes }
 }
 
 /** What is left of the pause that an earlier owner has begun, whose clock may have been ahead. */
-export function pauseLeftMs({ failing }: Mail, now: number): number {
-  return failing?.until === undefined ? 0 : failing.until - Math.max(now, failing.at)
+export function pauseLeftMs({ failing, attempts }: Mail, retry: Retry, now: number): number {
+  const isCounted = retry.minMs === undefined && Number.isFinite(retry.attempts)
+  if (failing === undefined || failing.isPauseOver === true || !isCounted) return 0
+  return pauseMsOf(retry, attempts) - Math.max(0, now - failing.at)
 }
 
 /** `retry`, without its limit on attempts while the message has time left. */

@@ -72,7 +72,8 @@ export class Attempts {
       const { id } = call.mail
       loaded = invocation.message === DELETION ? states.findUnread(id) : states.find(id)
       if (call.mail.isSkipped === true) return failures.skip(mailbox)
-      if (!commands.admits(mailbox) || failures.continuePause(mailbox, now)) return
+      if (!commands.admits(mailbox)) return
+      if (failures.continuePause(mailbox, attempt.handler.retry, now)) return
       const refusal = guard.refusal(mailbox, host.kind.name, invocation.message)
       call.isRefused = refusal !== undefined
       if (call.isRefused && !call.extension) return failures.giveUp(mailbox, refusal, false)

@@ -60,8 +60,8 @@ export class Failures {
   }
 
   /** Before an attempt. Returns whether the mailbox waits for the rest of an earlier owner's pause instead. */
-  continuePause(mailbox: Mailbox, now: number): boolean {
-    const leftMs = pauseLeftMs(mailbox.first, now)
+  continuePause(mailbox: Mailbox, retry: Retry, now: number): boolean {
+    const leftMs = pauseLeftMs(mailbox.first, retry, now)
     if (leftMs <= 0 || this.#parts.deletions.isBehind(mailbox.first)) return false
     mailbox.first.isSearched = false
     this.#parts.mailboxes.suspend(mailbox)
@@ -78,7 +78,7 @@ export class Failures {
   endDue(now: number): boolean {
     const { mailboxes, holds } = this.#parts
     for (let due = this.pauses.takeDue(now); due !== undefined; due = this.pauses.takeDue(now)) {
-      forgetPause(due.first)
+      endPause(due.first)
       mailboxes.resume(due)
     }
     return holds.expire(now)
@@ -164,6 +164,7 @@ export class Failures {
   /** Does nothing unless that message is what the entity waits with, so a command can be sent twice. */
   obey(id: string, { command, sequence }: Command): void {
     const { holds, mailboxes } = this.#parts
+    if (command === 'retry') mailboxes.update(id, sequence, endPause)
     const hold = holds.of(id)
     if (hold?.sequence === sequence) {
       holds.release(hold, command === 'retry')
@@ -173,13 +174,9 @@ export class Failures {
       return this.giveUp(opened, skippedError(hold.error), hold.until !== null)
     }
     const mailbox = mailboxes.of(id)
-    if (command === 'retry' && mailbox?.first.sequence === sequence) {
-      forgetPause(mailbox.first)
-      mailboxes.changed(mailbox.first)
-    }
     if (mailbox?.first.sequence !== sequence || !this.pauses.has(mailbox)) {
       // Its attempt is under way, or about to begin.
-      if (command === 'skip') mailboxes.skip(id, sequence)
+      if (command === 'skip') mailboxes.update(id, sequence, markSkipped)
       return
     }
     this.pauses.remove(mailbox)
@@ -192,8 +189,12 @@ export class Failures {
   }
 }
 
-function forgetPause(mail: Mail): void {
-  mail.failing &&= { ...mail.failing, until: undefined }
+function endPause(mail: Mail): void {
+  mail.failing &&= { ...mail.failing, isPauseOver: true }
+}
+
+function markSkipped(mail: Mail): void {
+  mail.isSkipped = true
 }
 
 function skippedError(cause = ''): ActorError {

@@ -55,8 +55,8 @@ export interface Failing {
   readonly forMs: number
   /** Those whose error no outage causes. */
   readonly mistakes: number
-  /** Only while a pause lasts that a new owner must go on with: its end, in ms since 1970. */
-  readonly until?: number | undefined
+  /** The pause after the last one has ended, perhaps early, by a person's retry. */
+  readonly isPauseOver?: boolean | undefined
 }
 
 /** What is stored with the envelope of a message that is not done. */

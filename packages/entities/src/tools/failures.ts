@@ -26,7 +26,15 @@ import {
   FailureTools,
 } from '@actorlog/stateful-engine/tools'
 import { readCommands } from '../store/inbox-commands.ts'
-import { decodeParked, HELD, type Hold, numberIn, PARKED } from '../store/records.ts'
+import {
+  decodeParked,
+  HELD,
+  type Hold,
+  numberIn,
+  PARKED,
+  SPILLED,
+  spilledPrefix,
+} from '../store/records.ts'
 import { partitionCount } from './reading.ts'
 
 /** One kind on a cluster, for the time of a call. */
@@ -88,7 +96,7 @@ async function blockedMessages(
       else if (blocked.id === (id ?? blocked.id)) found.set(key, blocked)
     }
     await readChangelog(client, place, 0n, each, read.signal)
-    const blocked = [...found.values()]
+    const blocked = withoutHeldRetries([...found.values()])
     if (lookUp === undefined || blocked.length === 0) return blocked
     const unread = { topic: inbox, partition: read.partition, from: BigInt(progress?.offset ?? 0) }
     const pending = await pendingCommands(client, unread, { signal, ...lookUp })
@@ -119,19 +127,27 @@ async function pendingCommands(
   return pending
 }
 
+/** The messages of a held entity may have failed before, but only the hold blocks it. */
+function withoutHeldRetries(blocked: readonly BlockedMessage[]): BlockedMessage[] {
+  const held = new Set(blocked.filter(({ status }) => status === 'held').map(({ id }) => id))
+  return blocked.filter(({ status, id }) => status === 'held' || !held.has(id))
+}
+
 function blockedIn(key: string, value: string): BlockedMessage | undefined {
   if (key.startsWith(HELD)) {
     const { id, sequence, message, error, since, until } = decodeValue<Hold>(value)
     const times = { since, until: until ?? undefined }
     return { status: 'held', id, sequence, message, error, attempts: undefined, ...times }
   }
-  if (!key.startsWith(PARKED)) return undefined
+  // A timer that has passed a backlog stays among the spilled messages.
+  const isParked = key.startsWith(PARKED)
+  if (!isParked && !key.startsWith(SPILLED)) return undefined
   const [parked, envelope] = decodeParked(value)
   if (parked.attempts === 0) return undefined
   return {
     status: 'retrying',
     id: parked.id,
-    sequence: numberIn(key, PARKED),
+    sequence: numberIn(key, isParked ? PARKED : spilledPrefix(parked.id)),
     message: parked.failing?.message ?? invocationIn(envelope)?.message ?? '',
     error: parked.error ?? '',
     attempts: parked.attempts,

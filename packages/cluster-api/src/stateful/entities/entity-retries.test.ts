@@ -108,15 +108,20 @@ t.test('restarts use up none of the explicit attempts', async (t) => {
   })()
 })
 
-for (const attempts of [undefined, Number.POSITIVE_INFINITY])
-  t.test(`a new process does not wait for a pause with attempts: ${attempts}`, async (t) => {
-    const { account, service } = bank({ retry: { attempts, backoff: '20m' } })
+for (const [name, retry] of Object.entries({
+  'a time': { backoff: '20m' },
+  'endless attempts': { attempts: Number.POSITIVE_INFINITY, backoff: '20m' },
+  'a shorter backoff': { attempts: 2, backoff: '90s' },
+}))
+  t.test(`new code with ${name} does not wait out the earlier code's pause`, async (t) => {
+    const { account } = bank({ retry: { attempts: 3, backoff: '20m' } })
+    const { account: next, service } = bank({ retry })
     await withSystem({ run: [account] }, async (test) => {
       await test.system.entity(account, 'ada').tell.credit(5)
       await test.advance('1m')
-      await test.restart()
+      await test.restart({ run: [next] })
       await test.advance('1m')
-      t.equal(service.calls, 2)
+      t.equal(service.calls, 1)
     })()
   })
 
@@ -134,6 +139,42 @@ for (const when of ['before', 'after'])
       t.equal(service.calls, 2)
     })()
   })
+
+t.test('a failing timer that has passed a spilled backlog is listed and retried', async (t) => {
+  const calls: string[] = []
+  const alarm = entity('alarm', {
+    partitions: 1,
+    concurrency: 1,
+    grace: 0,
+    retry: { attempts: 3, backoff: '1h' },
+    on: {
+      async arm() {
+        await new Promise((resolve) => setTimeout(resolve, 200))
+        this.timer('ring').after('1s', 'ring')
+      },
+      note() {},
+      ring() {
+        calls.push(this.id)
+        throw new Error('down')
+      },
+    },
+  })
+  const ids = ['a', 'b']
+  await withSystem({ run: [alarm] }, async (test) => {
+    await test.restart({ run: [] })
+    for (const id of ids) await test.system.entity(alarm, id).tell.arm()
+    await test.advance('1m')
+    for (const id of ids) await test.system.entity(alarm, id).tell.note()
+    await test.restart({ run: [alarm] })
+    await test.advance('1m')
+    t.match(await failuresOf(test, 'alarm'), { blockedCount: 2 })
+    await test.restart({ run: [] })
+    for (const id of ids) await entityFailures.settle(test.cluster, 'alarm', 'retry', { id })
+    await test.restart({ run: [alarm] })
+    await test.advance('1m')
+    t.strictSame(calls.toSorted(), ['a', 'a', 'b', 'b'])
+  })()
+})
 
 t.test("'records' waits for the dead letters of messages that follow each other", async (t) => {
   const { account } = bank({ retry: { backoff: '5m' } })
