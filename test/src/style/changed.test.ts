@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import t from 'tap'
 import { ROOT } from './repository.ts'
+import { WITH_GIT } from './with-git.ts'
 
 const { changedFiles, reachedFolders } = await import(
   pathToFileURL(join(ROOT, '.ci/changed.mjs')).href
@@ -49,7 +50,7 @@ t.test(
   },
 )
 
-t.test('the changed files are those since the branch has left its base', async (t) => {
+t.test('the changed files are those since the branch has left its base', WITH_GIT, async (t) => {
   const folder = t.testdir({
     'kept.ts': '1',
     'edited.ts': '2',

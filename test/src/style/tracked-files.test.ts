@@ -1,9 +1,10 @@
 // The tests of style and of the manual see the project's files, and none that a user has left beside them.
-import { execFileSync, spawnSync } from 'node:child_process'
+import { execFileSync } from 'node:child_process'
 import { rmSync } from 'node:fs'
 import { join } from 'node:path'
 import t from 'tap'
 import { trackedFiles } from './tracked-files.ts'
+import { WITH_GIT } from './with-git.ts'
 
 const OWN = ['.ci/run', 'README.md', 'examples/pytest/README.md', 'packages/docs/größe und zeit.md']
 const CHECKOUT = {
@@ -25,7 +26,6 @@ const CHECKOUT = {
     removed: { dist: { 'index.js': '' }, node_modules: { 'README.md': '' } },
   },
 }
-const WITH_GIT = { skip: spawnSync('git', ['--version']).status !== 0 && 'needs git' }
 
 function repositoryIn(folder: string, ...paths: string[]) {
   // A hook that runs the tests has variables that name its own repository.
