@@ -16,5 +16,5 @@ export const WITH_REMOVAL: { readonly skip?: string } = isWine
   ? { skip: 'Wine keeps the name of a removed file until it is closed' }
   : {}
 
-/** For a test that makes a symbolic link. */
+/** For a test that makes a symbolic link, or whose process follows one without wine-gaps.cjs. */
 export const WITH_LINKS: { readonly skip?: string } = isWine ? { skip: 'Wine makes no links' } : {}
