@@ -107,7 +107,11 @@ for (const workers of [0, 2]) {
       await t.rejects(ref.ask.get(), { code: 'ACTOR_FAILED', cause: { message: 'no such key' } })
     }
     await t.rejects(system.actor(hopeless, 'quits').ask.get(), { code: 'ACTOR_DEAD' })
-    t.equal(events.splice(0).filter(({ type }) => type === 'deadLetter').length, 2)
+    // An event of one worker may arrive after an answer of another.
+    const deadLetters = () => events.filter(({ type }) => type === 'deadLetter')
+    await eventually(() => deadLetters().length >= 2)
+    t.equal(deadLetters().length, 2)
+    events.length = 0
     system.actor(hopeless, 'refuses').tell.get()
     await t.rejects(system.actor(hopeless, 'refuses').ask.get(), { code: 'ACTOR_REFUSED' })
     t.same(await idsOf(system, 'hopeless'), [])
