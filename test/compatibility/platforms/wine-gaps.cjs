@@ -71,17 +71,24 @@ if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
 if (threads.isMainThread) {
   const childProcess = require('node:child_process')
 
-  // Many tests start a process without NODE_OPTIONS, and so without this file. A test of NODE_OPTIONS itself, whose
-  // program opens no socket, sets KEEPS_NODE_OPTIONS.
+  // Many tests start a process with variables of their own, and so without this file.
+  const withThisFile = (env) => {
+    const { NODE_OPTIONS: given = '' } = env
+    const own = `${given} --require ${JSON.stringify(__filename)}`
+    const { WINE_CHECKOUT } = process.env
+    const NODE_OPTIONS = given.includes('wine-gaps') ? given : own
+    return { ...env, NODE_OPTIONS, ...(WINE_CHECKOUT && { WINE_CHECKOUT }) }
+  }
   const { spawn } = childProcess.ChildProcess.prototype
   childProcess.ChildProcess.prototype.spawn = function (options) {
-    const isOptions = (pair) => pair.startsWith('NODE_OPTIONS=')
-    const given = options.envPairs.find(isOptions) ?? 'NODE_OPTIONS='
-    if (given.includes('wine-gaps') || options.envPairs.includes('KEEPS_NODE_OPTIONS=1'))
-      return spawn.call(this, options)
-    const others = options.envPairs.filter((pair) => !isOptions(pair))
-    const envPairs = [...others, `${given} --require ${JSON.stringify(__filename)}`]
+    const env = Object.fromEntries(options.envPairs.map((pair) => pair.split(/(?<!^)=(.*)/s)))
+    const envPairs = Object.entries(withThisFile(env)).map((pair) => pair.join('='))
     return spawn.call(this, { ...options, envPairs })
+  }
+  for (const name of ['spawnSync', 'execFileSync']) {
+    const run = childProcess[name]
+    childProcess[name] = (...args) =>
+      run(...args.map((arg) => (arg?.env ? { ...arg, env: withThisFile(arg.env) } : arg)))
   }
 
   // Windows has tar.exe, with which tests unpack their fixtures. npm has a library for it.
