@@ -1,6 +1,7 @@
 // A saved file gives back the words of its run, and holds no secret.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
+import { shellWord } from '@actorlog/user-io/text'
 import t from 'tap'
 import { repeatCommand } from './chaos-repeat.ts'
 import { chaosRunCommand } from './chaos-run.ts'
@@ -35,7 +36,7 @@ t.test('the command that repeats a finding runs, and leaves the file alone', asy
   t.same(joinedWords(['--battery=quick'], ['--shard=1/2']), ['--battery=quick', '--shard=1/2'])
   t.equal(
     repeatCommand(['run', '--save', 'a.yaml', '--', 'a'], step, {}),
-    'actorlog chaos run --step redelivery -- a',
+    `actorlog chaos run --step redelivery ${shellWord('--')} a`,
   )
 })
 
