@@ -3,6 +3,7 @@
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { env } from 'node:process'
+import { WITH_COMPILER } from '@actorlog/assert/wine-limits'
 import t from 'tap'
 import { declarationsOf } from '../reference/compiler.ts'
 import { ROOT, type Workspace, workspaces } from './repository.ts'
@@ -30,7 +31,7 @@ t.test('the public names are those of the list', async (t) => {
   )
 })
 
-t.test('whoever checks our types needs none of a browser', async (t) => {
+t.test('whoever checks our types needs none of a browser', WITH_COMPILER, async (t) => {
   const declarations = declarationsOf('runtime')
   t.ok(declarations.size > 0)
   t.same(
