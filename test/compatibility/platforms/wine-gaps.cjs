@@ -51,12 +51,15 @@ function resolverOf(links) {
 }
 
 // Wine shows a symbolic link as its target, so the packages of a checkout would be loaded under two names.
-if (process.env.WINE_CHECKOUT !== undefined && !threads.isInternalThread) {
+const checkout = process.env.WINE_CHECKOUT ?? threads.getEnvironmentData('WINE_CHECKOUT')
+if (checkout !== undefined && !threads.isInternalThread) {
+  // A worker may have variables of its own.
+  threads.setEnvironmentData('WINE_CHECKOUT', checkout)
   const { readFileSync } = require('node:fs')
   const { join } = require('node:path')
   const { pathToFileURL } = require('node:url')
-  const urlOf = (path) => `${pathToFileURL(join(process.env.WINE_CHECKOUT, path))}/`
-  const lock = JSON.parse(readFileSync(join(process.env.WINE_CHECKOUT, 'package-lock.json')))
+  const urlOf = (path) => `${pathToFileURL(join(checkout, path))}/`
+  const lock = JSON.parse(readFileSync(join(checkout, 'package-lock.json')))
   const links = Object.entries(lock.packages)
     .filter(([, { link }]) => link)
     .map(([path, { resolved }]) => [urlOf(path), urlOf(resolved)])
@@ -75,9 +78,8 @@ if (threads.isMainThread) {
   const withThisFile = (env) => {
     const { NODE_OPTIONS: given = '' } = env
     const own = `${given} --require ${JSON.stringify(__filename)}`
-    const { WINE_CHECKOUT } = process.env
     const NODE_OPTIONS = given.includes('wine-gaps') ? given : own
-    return { ...env, NODE_OPTIONS, ...(WINE_CHECKOUT && { WINE_CHECKOUT }) }
+    return { ...env, NODE_OPTIONS, ...(checkout && { WINE_CHECKOUT: checkout }) }
   }
   const { spawn } = childProcess.ChildProcess.prototype
   childProcess.ChildProcess.prototype.spawn = function (options) {
