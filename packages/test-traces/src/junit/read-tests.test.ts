@@ -14,6 +14,7 @@ import {
 } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
+import { WITH_LINKS } from '@actorlog/assert/wine-limits'
 import t from 'tap'
 import { readTests } from './read-tests.ts'
 
@@ -149,7 +150,7 @@ t.test('a pattern passes through hidden folders and parentheses', async (t) => {
   t.equal(read([['a (b)/.out/1.xml', suite(THREE)]], ['a (b)/*/*.xml']).tests.length, 3)
 })
 
-t.test('a search ends among folders that all link to each other', async (t) => {
+t.test('a search ends among folders that all link to each other', WITH_LINKS, async (t) => {
   const folders = Array.from({ length: 10 }, () => mkdtempSync(join(scratch, 'linked')))
   for (const from of folders) {
     writeFileSync(join(from, 'a.xml'), suite(THREE))
