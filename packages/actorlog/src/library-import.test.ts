@@ -23,9 +23,11 @@ const state = () => [
   require('node:module').getCompileCacheDir(),
 ]
 const before = state()
+// The stand-in for Windows loads modules before the program.
+const preloaded = process.moduleLoadList.length
 const entry = process.argv[2]
 Promise.resolve(entry.endsWith('.mjs') ? import(entry) : require(entry)).then((exported) => {
-  const builtins = process.moduleLoadList.filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it))
+  const builtins = process.moduleLoadList.slice(preloaded).filter((it) => /^NativeModule (crypto|tls|http|child_process)$/.test(it))
   console.log(JSON.stringify({ ...scripts, before, after: state(), builtins, names: Object.keys(exported) }))
 })`
 
