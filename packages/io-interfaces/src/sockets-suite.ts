@@ -177,14 +177,12 @@ const slowReader: SocketsCase = {
       const size = parts.length * part.length
       const writer = new Inbox()
       const reader = new Inbox(262_144)
-      let felt = false
       const arrived = (): void => {
         if (reader.bytes < size || writer.drains === 0) return
-        const problem = felt ? undefined : 'the writer never had pending bytes'
         finish(
           ends,
           done,
-          ends.near.pendingBytes === 0 ? problem : 'drained, but bytes are pending',
+          ends.near.pendingBytes === 0 ? undefined : 'drained, but bytes are pending',
         )
       }
       reader.onBytes = arrived
@@ -193,7 +191,7 @@ const slowReader: SocketsCase = {
       ends.near.start(writer, writer)
       ends.far.start(reader, reader)
       ends.near.write(parts)
-      felt = ends.near.pendingBytes > 0
+      if (ends.near.pendingBytes === 0) return finish(ends, done, 'the writer has no pending bytes')
       if (reader.bytes > 0) return finish(ends, done, 'a paused socket delivered')
       ends.far.resume()
     }),
