@@ -53,7 +53,7 @@ function resolverOf(links) {
 // Wine shows a symbolic link as its target, so the packages of a checkout would be loaded under two names.
 const checkout = process.env.WINE_CHECKOUT ?? threads.getEnvironmentData('WINE_CHECKOUT')
 if (checkout !== undefined && !threads.isInternalThread) {
-  // A worker may have variables of its own.
+  // A worker with its own `env` lacks WINE_CHECKOUT, but inherits this data.
   threads.setEnvironmentData('WINE_CHECKOUT', checkout)
   const { readFileSync } = require('node:fs')
   const { join } = require('node:path')
@@ -74,7 +74,7 @@ if (checkout !== undefined && !threads.isInternalThread) {
 if (threads.isMainThread) {
   const childProcess = require('node:child_process')
 
-  // Many tests start a process with variables of their own, and so without this file.
+  // Many tests give a child process its own `env`. The child would then lack the NODE_OPTIONS that preload this file.
   const withThisFile = (env) => {
     const { NODE_OPTIONS: given = '' } = env
     const own = `${given} --require ${JSON.stringify(__filename)}`

@@ -255,7 +255,7 @@ t.test('a member that has asked for the end goes on there over a new connection'
     await write()
     const { member } = await join()
     const [first, second] = [caller(), caller()]
-    // Its client id is not its own.
+    // A producer shares the member's client id, so the id alone cannot name the member.
     await writeWith(member.caller, place)
     await offsetAt(member.caller, place, 'end')
     await fetch(first, 0)

@@ -85,7 +85,8 @@ export class Readers {
     // If this Fetch may follow either a commit or the end, so may the next.
     use.ends = use.ends.filter((it) => (lookup === undefined ? it.offset !== offset : it !== end))
     const goesOn = known !== undefined && known.member?.leftAt === undefined
-    // Members ask for the end too, for their lag. So that lookup alone does not mean a new consumer.
+    // Members also look up the end, for their lag. So a lookup of the end suggests a new consumer only on a connection
+    // that already has a reader without a member.
     const mayBeNew = fitting.length > 0 || (end !== undefined && this.#hasUnknownReader(connection))
     const earlier = goesOn || mayBeNew ? undefined : movedReader(use, offset, connection)
     const moved =

@@ -3,8 +3,8 @@
 // Without `attempts` in its `retry`, the time counts from the first failure, and is that of the attempts and of the
 // pauses between them. What passes beyond a pause is left out, so a downtime of the application uses none of it.
 //
-// A new owner may have the code that mends the failure, so it tries at once. With a number of `attempts` it waits for
-// the rest of the pause, or a few rebalances would use them up.
+// A partition's new owner may have the code that mends the failure, and so tries at once. With a number of `attempts`,
+// the new owner waits for the rest of the pause, or a few rebalances would use up the attempts.
 import type { Retry } from '@actorlog/stateful-engine/handlers'
 import { pauseMsOf } from '@actorlog/stateful-engine/handlers'
 import { isMistake } from '@actorlog/stateful-engine/messages'

@@ -55,7 +55,7 @@ export interface Failing {
   readonly forMs: number
   /** Those whose error no outage causes. */
   readonly mistakes: number
-  /** The pause after the last one has ended, perhaps early, by a person's retry. */
+  /** The pause after the last failed attempt has run out, or a person's retry has ended it early. */
   readonly isPauseOver?: boolean | undefined
 }
 

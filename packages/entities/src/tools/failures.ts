@@ -127,7 +127,7 @@ async function pendingCommands(
   return pending
 }
 
-/** The messages of a held entity may have failed before, but only the hold blocks it. */
+/** A held entity is listed once, by its hold, even if one of its spilled messages has failed attempts. */
 function withoutHeldRetries(blocked: readonly BlockedMessage[]): BlockedMessage[] {
   const held = new Set(blocked.filter(({ status }) => status === 'held').map(({ id }) => id))
   return blocked.filter(({ status, id }) => status === 'held' || !held.has(id))
@@ -139,7 +139,7 @@ function blockedIn(key: string, value: string): BlockedMessage | undefined {
     const times = { since, until: until ?? undefined }
     return { status: 'held', id, sequence, message, error, attempts: undefined, ...times }
   }
-  // A timer that has passed a backlog stays among the spilled messages.
+  // A due timer can run ahead of its entity's backlog, and fail, while it is still stored as a spilled message.
   const isParked = key.startsWith(PARKED)
   if (!isParked && !key.startsWith(SPILLED)) return undefined
   const [parked, envelope] = decodeParked(value)

@@ -137,8 +137,8 @@ class RunningChain {
   }
 
   /**
-   * Each live record is stored before the next is sent, so a partition lags by no more than its plan says. No record is
-   * sent before its own time: ahead of the clock, the last records would not close all windows.
+   * Each live record is stored before the next is sent, so a partition lags by no more than its plan says. Each record
+   * waits until the clock shows its time, since a record closes only the windows that the clock has passed.
    */
   async #write(process: SimProcess, client: Client, input: readonly ChainRecord[]): Promise<void> {
     const { partitions, brokers, hosts, lag } = this.#chain

@@ -26,8 +26,8 @@ const cwd = t.testdir({
 
 async function views(words: string[], NODE_OPTIONS?: string) {
   const { NODE_OPTIONS: _, NODE_TEST_CONTEXT: __, ...inherited } = process.env
-  // The stand-in for macOS would otherwise add itself to NODE_OPTIONS. That for Windows must, to follow the links
-  // between the packages.
+  // The stand-in for macOS would otherwise add itself to NODE_OPTIONS. Wine needs its own addition there to follow the
+  // links between the packages, so these tests are skipped under Wine.
   const env = { ...inherited, KEEPS_NODE_OPTIONS: '1', ...(NODE_OPTIONS && { NODE_OPTIONS }) }
   const { stdout, stderr } = await promisify(execFile)(process.execPath, words, { cwd, env })
   return { ...JSON.parse(/views (.*)/.exec(stdout)?.[1] ?? stdout), stderr }

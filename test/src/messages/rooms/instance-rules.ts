@@ -212,7 +212,10 @@ export function restartsWith(history: RoomsHistory, child: string): string[] {
   return all.slice(from).filter((sibling) => sibling !== child)
 }
 
-/** A busy main thread may report a thread's death after the worker's next thread has started the successor. */
+/**
+ * A busy main thread may report the death of `before`'s thread only after `next` has started on the replacing thread.
+ * `before` has then ended if its thread has been silent since that start.
+ */
 function hasEndedBefore(history: RoomsHistory, before: Life, next: Life): boolean {
   if (Math.min(before.gone, before.startFailed, before.lost) < next.born) return true
   const isReplaced = before.lost !== NEVER && before.worker === next.worker

@@ -216,7 +216,7 @@ t.test('a running kind does not start over when its changelog is deleted', LONG,
   const kind = counter('forgetful', { partitions: 1 })
   await system.run(kind)
   await system.entity(kind, 'a').ask.add()
-  // The group learns of the work later than the changelog, and is the only witness of it afterwards.
+  // The refusal needs the group's offset, which is committed up to a second after the changelog's record.
   await eventually(async () => {
     const [group] = await admin.describeGroups(['entity.forgetful'])
     return (group?.offsets[0]?.committed ?? 0n) > 0n

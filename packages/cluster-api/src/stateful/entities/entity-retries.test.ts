@@ -149,6 +149,7 @@ t.test('a failing timer that has passed a spilled backlog is listed and retried'
     retry: { attempts: 3, backoff: '1h' },
     on: {
       async arm() {
+        // In virtual time, this handler keeps the only share of `concurrency`, so the other entity's messages spill.
         await new Promise((resolve) => setTimeout(resolve, 200))
         this.timer('ring').after('1s', 'ring')
       },
